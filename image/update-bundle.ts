@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { open, rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Signer } from '../mgmt/src/core/lib/signatures.ts'
-import { encodeHead, Manifest, PART_NAMES, type PartName } from '../mgmt/src/host/updates/bundle.format.ts'
+import { encodeHead, Manifest, PART_NAMES, type PartName } from '../mgmt/src/updates/host/bundle.format.ts'
 import {
   type Extent,
   imageVersionOf,

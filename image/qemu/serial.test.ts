@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { endGuests } from '../../mgmt/src/host/guest-shutdown/end-guests.ts'
-import { consoleText } from '../../mgmt/src/host/menu/console-text.ts'
+import { consoleText } from '../../mgmt/src/menu/console-text.ts'
 import { consoleFacts, guestShutdown, kernelPanic, typeInto } from './serial.ts'
 
 const fingerprint = Array.from({ length: 32 }, (_, index) => (index + 160).toString(16).toUpperCase()).join(':')

@@ -1,9 +1,9 @@
 /** `make feed`: signs the update feed in dist/ again, so that it does not expire. */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { compareVersions } from '../../mgmt/src/host/updates/version.rules.ts'
-import { encodeFeed, readFeed } from '../../mgmt/src/update-feed/feed.format.ts'
-import { FeedContent, type Release } from '../../mgmt/src/update-feed/feed.schema.ts'
+import { compareVersions } from '../../mgmt/src/core/lib/version.rules.ts'
+import { encodeFeed, readFeed } from '../../mgmt/src/updates/feed/feed.format.ts'
+import { FeedContent, type Release } from '../../mgmt/src/updates/feed/feed.schema.ts'
 import { DIST, shown } from '../paths.ts'
 import { command } from '../report.ts'
 import { imageKeys, updateSigner } from '../signing.ts'

@@ -12,7 +12,7 @@ export const BOOT_CHAIN = [
   'image/{addon,disk-image,iso,kernel-arguments,signing,update-bundle}.ts',
   'installer/**',
   'kernel-config/**',
-  'mgmt/src/host/updates/**',
+  'mgmt/src/updates/host/**',
   'pxe/**',
   'rootfs-overlay/usr/lib/{dracut,repart.d,sysupdate.d}/**',
   'rootfs-overlay/usr/lib/limiquantix/{assemble-mirror,await-health,boot-menu,change-keys,enrol-keys,esp}',

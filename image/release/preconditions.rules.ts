@@ -1,4 +1,4 @@
-import { compareVersions } from '../../mgmt/src/host/updates/version.rules.ts'
+import { compareVersions } from '../../mgmt/src/core/lib/version.rules.ts'
 import { whyNotKeys } from './keys.rules.ts'
 import type { Fingerprints, Released } from './releases.ts'
 

@@ -5,10 +5,10 @@ import type { Metrics } from '../src/core/api/common.schema.ts'
 import { openMetricsArchive } from '../src/core/metrics/archive.ts'
 import { HOST_SERIES, VM_SERIES } from '../src/core/metrics/series.rules.ts'
 import type { Host } from '../src/host/overview/host.schema.ts'
-import { poolSubject } from '../src/insights/forecast.service.ts'
+import type { Vm } from '../src/model/vms/vm.schema.ts'
+import { poolSubject } from '../src/monitoring/insights/forecast.service.ts'
 import type { Pool } from '../src/storage/storage.schema.ts'
 import { hash01 } from '../src/vms/sim/load.ts'
-import type { Vm } from '../src/vms/vm.schema.ts'
 import type { DevApi } from './dev-cluster.ts'
 
 const DAY = 86_400

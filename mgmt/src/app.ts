@@ -6,10 +6,10 @@ import { featureRoutes } from './core/api/features.routes.ts'
 import type { Api, Routes } from './core/api/http.ts'
 import { eventRoutes } from './core/events/index.ts'
 import { auditRequests } from './core/http/audit-hook.ts'
-import { guardRoutes } from './core/http/auth-guard.ts'
+import { authenticateRequests } from './core/http/authentication.ts'
 import { limitCallers, limitTasks } from './core/http/caller-limits.ts'
 import { connectionOf, recordConnectionTimes } from './core/http/connections.ts'
-import { guardDryRuns } from './core/http/dry-run.ts'
+import { checkDryRuns } from './core/http/dry-run.ts'
 import { acceptEmptyBodies } from './core/http/empty-bodies.ts'
 import { handleErrors } from './core/http/errors.ts'
 import { forwardedBy, refuseForgedCallers } from './core/http/forwarded.ts'
@@ -28,8 +28,8 @@ import { taskRoutes } from './core/tasks/index.ts'
 import type { Deps } from './deps.ts'
 import type { Feature } from './feature.ts'
 import type { KeyPair } from './host/certificate/index.ts'
+import { prometheusRoutes } from './monitoring/prometheus/index.ts'
 import { nameLookups } from './name-lookups.ts'
-import { prometheusRoutes } from './prometheus/index.ts'
 import { observeRequests } from './timeline/index.ts'
 
 /** Largest WebSocket message from a console client: keystrokes and pasted text. */
@@ -55,7 +55,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
     if (hsts !== undefined) reply.header('strict-transport-security', hsts)
     done()
   })
-  // Before the guard, which checks whether a request is a WebSocket upgrade.
+  // Before authentication, which checks whether a request is a WebSocket upgrade.
   const upgrades = webSocketUpgrades(app.server)
   await app.register(websocket, { options: { maxPayload: MAX_CONSOLE_MESSAGE, server: upgrades } })
   recordConnectionTimes(app)
@@ -64,7 +64,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   refuseForgedCallers(app)
   peers.exchangeRevisions(app)
   deps.features.sites.attach(app, upgrades, deps.audit)
-  guardRoutes(app, {
+  authenticateRequests(app, {
     identify: ({ raw, headers }) => {
       const member = forwardedBy(raw)
       if (member !== undefined) return { principal: member.principal, alive: member.isOpen }
@@ -73,16 +73,16 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
       const credentials = { headers, connection: connectionOf(raw) }
       return authenticate(credentials, deps.sessions, deps.tokens, deps.auth.mustEnrol, deps.directory)
     },
-    admit: deps.access.guard.admit,
+    admit: deps.access.checks.admit,
     setupDone: deps.auth.setupDone,
     allowedOrigins: config.allowedOrigins,
   })
   // Injected requests have no connection.
   if (tls !== undefined) limitCallers(app)
-  guardDryRuns(app)
+  checkDryRuns(app)
   judgeRequests(app, deps.features.protections.service)
   resolveNames(app, nameLookups(deps))
-  deps.access.guard.beforeForwarding(app)
+  deps.access.checks.beforeForwarding(app)
   const holdings = {
     tasks: core.tasks.get,
     changes: changes.get,
@@ -94,7 +94,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   const own = { hosts: hosts.list, vms: vms.list, pools: storage.pools.list }
   peers.forward(app, { holdings, withoutHost, own })
   peers.serve({ ready: () => app.ready(), routing: (request, response) => app.routing(request, response), upgrades })
-  deps.access.guard.afterForwarding(app)
+  deps.access.checks.afterForwarding(app)
   limitTasks(app, core.tasks.mayStart)
   registerIdempotency(app, deps.hostDb)
 

@@ -36,7 +36,7 @@ import { openMetricsArchive } from './core/metrics/archive.ts'
 import { parsers } from './core/parsers/index.ts'
 import { encryptedStore } from './core/secrets/encrypted-store.ts'
 import { openHostKeyring } from './core/secrets/host-keyring.ts'
-import { asOwnGroup, type HolderNamed } from './core/shares/share.rules.ts'
+import { asOwnGroup, type ConsumerNamed } from './core/shares/share.rules.ts'
 import { openRetentionClock } from './core/state/clock.ts'
 import { repairStateFiles } from './core/state/files.ts'
 import { checkSpace } from './core/state/space.ts'
@@ -141,9 +141,9 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
   const trustedNow = () => clock.trusted(Date.now())
   const metrics = openMetricsArchive(join(config.stateDir, 'metrics.db'), log, trustedNow)
   /** Users and projects are opened last. */
-  let holders: HolderNamed = asOwnGroup
-  const holderNamed: HolderNamed = name => holders(name)
-  const tasks = createTaskRunner(hostDb, events, log, { holderNamed, trustedNow })
+  let consumers: ConsumerNamed = asOwnGroup
+  const consumerNamed: ConsumerNamed = name => consumers(name)
+  const tasks = createTaskRunner(hostDb, events, log, { consumerNamed, trustedNow })
   const roles = await followRoles(store, { hostId: self.id, signal: closing.signal, log })
   const core = {
     store,
@@ -188,7 +188,7 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
     levels,
     roles,
     setup,
-    holderNamed,
+    consumerNamed,
     accessRestorers: () => ({ restorers: [userRestorer(users), ...access.restorers], systemSettings }),
     accounts: () => ({ isAllowed: access.isAllowed, confirm: confirmingCaller(auth), audit: audit.record }),
     samlStatus: () => samlStatus(),
@@ -219,7 +219,7 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
     signal: closing.signal,
     held: heldResources(core, features),
   })
-  holders = access.holderNamed
+  consumers = access.consumerNamed
   const seed = await installerSeed(join(config.stateDir, 'seed.json'), log)
   await seed.applyPassword(accounts, sessions)
   setupCode = (await accounts.exists()) ? undefined : await codeFile.readOrCreate()
@@ -245,7 +245,7 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
   const audit: Deps['audit'] = auditStore(
     hostDb,
     Date.now,
-    { holderNamed, written: logAuditRecord },
+    { consumerNamed, written: logAuditRecord },
     features.timeline.service.record,
   )
   return {

@@ -14,7 +14,6 @@ import type { Levels } from './cluster/level/levels.ts'
 import type { LocalMember } from './cluster/membership/local-member.ts'
 import type { ClusterLoadPort, PlacementPort } from './cluster/placement/placement.port.ts'
 import type { Roles } from './cluster/roles/roles.ts'
-import type { RollingPort } from './cluster/rolling/rolling.port.ts'
 import type { Config } from './config.ts'
 import type { Routes } from './core/api/http.ts'
 import type { MemberPort } from './core/api/peers.ts'
@@ -24,7 +23,7 @@ import type { SystemSetting } from './core/api/system-setting.ts'
 import type { NumberedEventHub } from './core/events/index.ts'
 import type { Restorer } from './core/restore/restorer.ts'
 import type { HostKeyring } from './core/secrets/host-keyring.ts'
-import type { HolderNamed } from './core/shares/share.rules.ts'
+import type { ConsumerNamed } from './core/shares/share.rules.ts'
 import type { SqlDatabase } from './core/store/database.ts'
 import type { ExchangeableStore } from './core/store/exchangeable.ts'
 import type { TaskRunner } from './core/tasks/index.ts'
@@ -33,7 +32,6 @@ import type { RecoveryPort } from './disaster-recovery/recovery-plans/recovery.p
 import type { ReplicaPort, ReplicationPort } from './disaster-recovery/replication/replication.port.ts'
 import type { CertificatePort, IdentityPort } from './host/certificate/certificate.port.ts'
 import type { ChangeExecutor, ChangePort, ChangeStatusPort } from './host/changes/change.port.ts'
-import type { DiskPort } from './host/disks/disk.port.ts'
 import type { ExtensionPort } from './host/extensions/extension.port.ts'
 import type { GuestShutdownPort } from './host/guest-shutdown/guest-shutdown.port.ts'
 import type { HealthReport } from './host/health/health.schema.ts'
@@ -41,16 +39,16 @@ import type { HealthCheck } from './host/health/index.ts'
 import type { MaintenanceModePort, MaintenancePort } from './host/maintenance/maintenance.port.ts'
 import type { MemoryPort, MemoryStatePort } from './host/memory/memory.port.ts'
 import type { HostNamePort, HostPort, HostPowerPort, HostStatePort, PlatformPort } from './host/overview/host.port.ts'
-import type { UpdatePort } from './host/updates/update.port.ts'
-import type { MonitoringPort } from './monitoring.port.ts'
+import type { MonitoringPort } from './monitoring/monitoring.port.ts'
+import type { ReportPort } from './monitoring/notifications/report.port.ts'
 import type { HostNetworkPort, UplinkPort } from './network/host-networks/host-network.port.ts'
 import type { NetworkPort } from './network/network.port.ts'
 import type { RoutingPort } from './network/routers/router.port.ts'
 import type { ConnectionPort } from './network/security/security.port.ts'
-import type { ReportPort } from './notifications/report.port.ts'
 import type { ProtectionsPort } from './protection/protection.port.ts'
 import type { Simulation } from './sim.ts'
 import type { SitesPort } from './sites/sites.port.ts'
+import type { DiskPort } from './storage/disks/disk.port.ts'
 import type { PoolFencePort, RegistrationPort } from './storage/fencing/fence.port.ts'
 import type {
   CopiesPort,
@@ -61,6 +59,8 @@ import type {
   StoragePort,
 } from './storage/storage.port.ts'
 import type { CephNetworkPort } from './storage/types/ceph/network.port.ts'
+import type { UpdatePort } from './updates/host/update.port.ts'
+import type { RollingPort } from './updates/rolling/rolling.port.ts'
 import type { VmBackupPort } from './vms/backup/backup.port.ts'
 import type { FailoverPort, LostStoragePort, RescuePort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
 import type { IncomingVmPort } from './vms/incoming/incoming.port.ts'
@@ -94,7 +94,7 @@ export interface FeatureContext {
   accounts(): AccountsPort
   samlStatus: MonitoringPort['saml']
   /** Whose share of a limit the tasks and audit records of a requestor use. */
-  readonly holderNamed: HolderNamed
+  readonly consumerNamed: ConsumerNamed
   /** The result of all health checks. */
   health(): Promise<HealthReport>
 }

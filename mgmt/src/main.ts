@@ -6,7 +6,7 @@ import { readConfig } from './config.ts'
 import { version } from './core/lib/version.ts'
 import { shutDownGuests, shutDownGuestsFirst } from './host/guest-shutdown/guest-shutdown.command.ts'
 import { planUplink } from './host/management/uplink.command.ts'
-import { runConsole } from './host/menu/console.command.ts'
+import { runConsole } from './menu/console.command.ts'
 import { serve } from './serve.ts'
 import { simDefaults } from './sim-defaults.ts'
 

@@ -7,9 +7,9 @@ import type { NameLookup } from './core/http/names.ts'
 import { idsByName, readKind } from './core/kinds/kind-reader.ts'
 import { kindsNamed } from './core/kinds/registry.ts'
 import type { Deps } from './deps.ts'
-import { folderKind } from './vms/folders/folder.kind.ts'
-import { foldersAt } from './vms/folders/folder.rules.ts'
-import { FolderName } from './vms/folders/folder.schema.ts'
+import { folderKind } from './model/folders/folder.kind.ts'
+import { foldersAt } from './model/folders/folder.rules.ts'
+import { FolderName } from './model/folders/folder.schema.ts'
 
 type Item = { id: string; name?: string | undefined }
 

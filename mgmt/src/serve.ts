@@ -22,7 +22,7 @@ import {
   listenForConsole,
   showStartFailure,
   startConsoleWriter,
-} from './host/menu/index.ts'
+} from './menu/index.ts'
 import { poolKind } from './storage/storage.kind.ts'
 import { collectBuffersEarly } from './system/garbage-collection.ts'
 import { runUnit, stopWaitingForJobs } from './system/systemd/systemctl.ts'

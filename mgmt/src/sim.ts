@@ -10,17 +10,16 @@ import { readKind } from './core/kinds/kind-reader.ts'
 import { succeeds } from './core/lib/succeeds.ts'
 import type { Store } from './core/store/store.ts'
 import type { Ports } from './feature.ts'
-import type { DiskDriver } from './host/disks/disk.driver.ts'
-import { createSimDisks } from './host/disks/index.ts'
 import { createSimManagement } from './host/management/index.ts'
 import type { ManagementDriver } from './host/management/management.driver.ts'
 import type { HostDriver } from './host/overview/host.driver.ts'
 import { createSimHostDriver, SIM_HOST_NAMES } from './host/overview/index.ts'
-import { createSimUpdateDriver } from './host/updates/index.ts'
-import type { UpdateDriver } from './host/updates/update.driver.ts'
+import { vmKind } from './model/vms/vm.kind.ts'
 import { createSimNetworks } from './network/index.ts'
 import type { NetworkDriver } from './network/network.driver.ts'
 import { networkKind } from './network/network.kind.ts'
+import type { DiskDriver } from './storage/disks/disk.driver.ts'
+import { createSimDisks } from './storage/disks/index.ts'
 import {
   copySimDisk,
   createSimGroups,
@@ -35,9 +34,10 @@ import { imageKind, uploadKind, volumeKind } from './storage/storage.kind.ts'
 import type { VolumeGroupDriver } from './storage/types/lvm-thin/volume-group.driver.ts'
 import type { PoolTypes } from './storage/types/pool.types.ts'
 import { SANDBOX_SWITCH } from './system/systemd/sandbox.ts'
+import { createSimUpdateDriver } from './updates/host/index.ts'
+import type { UpdateDriver } from './updates/host/update.driver.ts'
 import { createSimVmDriver, seedSimVms } from './vms/index.ts'
 import type { VmDriver } from './vms/vm.driver.ts'
-import { vmKind } from './vms/vm.kind.ts'
 
 const TIB = 1024 ** 4
 /** Delay until the simulated DHCP notices that VMs were started, in milliseconds. */

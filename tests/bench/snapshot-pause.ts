@@ -1,4 +1,4 @@
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { GUESTS } from '../lib/paths.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { uploadImage } from '../lib/upload.ts'

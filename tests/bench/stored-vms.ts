@@ -3,7 +3,7 @@ import { putsOf } from '../../mgmt/src/core/kinds/raw-records.ts'
 import { newId } from '../../mgmt/src/core/lib/id.ts'
 import { openSqliteStore } from '../../mgmt/src/core/store/sqlite.ts'
 import { simHostId } from '../../mgmt/src/host/overview/host.driver.sim.ts'
-import { VmConfig } from '../../mgmt/src/vms/vm.schema.ts'
+import { VmConfig } from '../../mgmt/src/model/vms/vm.schema.ts'
 
 const BATCH = 500
 

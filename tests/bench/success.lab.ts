@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { Container } from '../containers/lab/container.ts'
 import { ContainerHosts } from '../containers/lab/container-hosts.ts'
 import { watchHealth } from '../containers/lab/health.ts'

@@ -1,6 +1,6 @@
 import { expect } from 'vitest'
 import { FLOOR_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
 import { finished, idOf } from './site.ts'
 

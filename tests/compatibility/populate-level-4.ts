@@ -1,4 +1,4 @@
-import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
+import type { HostDisk } from '../../mgmt/src/storage/disks/disk.schema.ts'
 import { listOf, patch, type Site } from './site.ts'
 
 const SECRET = 'a secret of level 4'

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { CEPH_LAYER } from '../../image/containers/ceph.ts'
+import { memoryPerDisk } from '../../mgmt/src/host/memory/ceph-memory.rules.ts'
 import { nameOfHost, poolOf } from '../../mgmt/src/storage/types/ceph/ceph.rules.ts'
-import { memoryPerDisk } from '../../mgmt/src/storage/types/ceph/memory.rules.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { BRAVO, CHARLIE } from '../system/three-hosts.ts'

@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from '../system/context.ts'

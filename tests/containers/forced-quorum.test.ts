@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { FailoverState } from '../../mgmt/src/cluster/failover/failover.schema.ts'
 import type { ForceQuorumPreview } from '../../mgmt/src/cluster/quorum/quorum.schema.ts'
+import type { FailoverState } from '../../mgmt/src/model/members/failover.schema.ts'
 import { HOST_NAME } from '../system/context.ts'
 import { BRAVO, CHARLIE } from '../system/three-hosts.ts'
 import { lqxOn } from './lab/lqx.ts'

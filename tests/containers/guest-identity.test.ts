@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { disk, drive, file, item, ovf, setting } from '../../mgmt/src/testing/ovf.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../lib/paths.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { lqxVariables, Workstation } from '../lib/workstation.ts'

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import type { Alert } from '../../mgmt/src/alerts/alert.schema.ts'
+import type { Alert } from '../../mgmt/src/model/alerts/alert.schema.ts'
 import { Virsh } from '../../mgmt/src/system/libvirt/virsh.ts'
 import { setMergeable } from '../../mgmt/src/system/libvirt/virsh-memory.ts'
 import { testSpec } from '../../mgmt/src/testing/domain-spec.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { HostSelfTest } from '../../mgmt/src/host/self-test/self-test.schema.ts'
+import type { HostSelfTest } from '../../mgmt/src/self-test/self-test.schema.ts'
 import { taskEnd } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { selfTestStage } from '../system/stages/self-test.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from '../system/context.ts'

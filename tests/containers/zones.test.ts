@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from 'vitest'
 import type { Zone } from '../../mgmt/src/cluster/zones/zone.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from '../system/context.ts'

@@ -6,8 +6,8 @@ import { levelStore, NO_RECORD } from '../../mgmt/src/cluster/level/level.store.
 import { FLOOR_LEVEL, SUPPORTED_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
 import { openSqliteStore } from '../../mgmt/src/core/store/sqlite.ts'
 import { encodeExtensionHead } from '../../mgmt/src/host/extensions/extension-file.schema.ts'
-import type { HostUpdate } from '../../mgmt/src/host/updates/update.schema.ts'
 import { KEYS, testBundle } from '../../mgmt/src/testing/update-bundle.ts'
+import type { HostUpdate } from '../../mgmt/src/updates/host/update.schema.ts'
 import { fixture } from './fixture.ts'
 
 const AVAILABLE = `Feature level ${SUPPORTED_LEVEL} is available`

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { Network } from '../../mgmt/src/network/network.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { actOnRow, navigate, searchInBrowser } from '../lib/flows.ts'
 import { SimService } from '../lib/service.ts'
 import { taskDone } from '../lib/tasks.ts'

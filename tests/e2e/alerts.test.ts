@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Alert } from '../../mgmt/src/alerts/alert.schema.ts'
 import type { TaskAccepted } from '../../mgmt/src/core/api/common.schema.ts'
+import type { Alert } from '../../mgmt/src/model/alerts/alert.schema.ts'
 import { usableBytesIn } from '../../mgmt/src/storage/storage.rules.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import { PASSWORD } from '../lib/service.ts'

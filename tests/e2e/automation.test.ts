@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import type { Locator } from 'playwright-core'
 import { afterAll, describe, expect, it } from 'vitest'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { pin } from '../lib/tls.ts'
 import { lqxVariables, Workstation } from '../lib/workstation.ts'
 import { fixture } from './fixture.ts'

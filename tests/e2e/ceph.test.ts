@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
+import type { HostDisk } from '../../mgmt/src/storage/disks/disk.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import { actOnRow } from '../lib/flows.ts'
 import { taskDone } from '../lib/tasks.ts'

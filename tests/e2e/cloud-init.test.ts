@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { sshKeyOf } from '../../mgmt/src/testing/ssh-keys.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { nameInWizard } from '../lib/flows.ts'
 import { GUESTS } from '../lib/paths.ts'
 import { uploadImage } from '../lib/upload.ts'

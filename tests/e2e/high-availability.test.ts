@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { FailoverCapacity } from '../../mgmt/src/cluster/placement/failover-capacity.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { VmRecoveryPreview } from '../../mgmt/src/vms/failover/recovery.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { SimService } from '../lib/service.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'

@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto'
 import { zstdCompressSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { manifestOf } from '../../mgmt/src/testing/imports.ts'
 import { disk, drive, file, item, ovf, setting } from '../../mgmt/src/testing/ovf.ts'
 import { vma } from '../../mgmt/src/testing/vma.ts'
 import { BESIDE_VMX, esxiDisk, vmx } from '../../mgmt/src/testing/vmware.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { fixture } from './fixture.ts'
 
 const MAC = '00:50:56:00:00:07'

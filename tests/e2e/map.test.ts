@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { FailurePreview } from '../../mgmt/src/cluster/map/map.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { Visitor } from '../lib/browser.ts'
 import { confirmInBrowser } from '../lib/flows.ts'
 import { PASSWORD, SimService } from '../lib/service.ts'

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Cluster } from '../../mgmt/src/cluster/cluster.schema.ts'
 import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { SimService } from '../lib/service.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { Network } from '../../mgmt/src/network/network.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { nameInWizard } from '../lib/flows.ts'
 import { GUESTS } from '../lib/paths.ts'
 import { SimService } from '../lib/service.ts'

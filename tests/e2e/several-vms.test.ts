@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { SnapshotOfVm } from '../../mgmt/src/vms/snapshots/snapshot.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { searchInBrowser } from '../lib/flows.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { Pool, Volume } from '../../mgmt/src/storage/storage.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { actOnRow, nameInWizard } from '../lib/flows.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { fixture } from './fixture.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { MovedMetrics } from '../../mgmt/src/vms/metrics/moves.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { colours } from '../lib/picture.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { isoWith } from '../../mgmt/src/vms/cloud-init/seed-iso.rules.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { fixture } from './fixture.ts'
 
 describe('Windows', () => {

@@ -1,5 +1,5 @@
 import { afterAll, describe, it } from 'vitest'
-import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
+import type { HostDisk } from '../../mgmt/src/storage/disks/disk.schema.ts'
 import { HOST_NAME } from '../system/context.ts'
 import { iscsiDisks } from '../system/iscsi-disks.ts'
 import { migratingBackups } from '../system/migrating-backups.ts'

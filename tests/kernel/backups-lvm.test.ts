@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest'
-import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
+import type { HostDisk } from '../../mgmt/src/storage/disks/disk.schema.ts'
 import { IscsiServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'
 import { type Accepted, BackupRequests } from '../system/backup-requests.ts'

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { expect, it } from 'vitest'
-import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
+import type { HostDisk } from '../../mgmt/src/storage/disks/disk.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { CephCluster } from '../../mgmt/src/storage/types/ceph/cluster.schema.ts'
 import { until } from '../lib/wait.ts'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
+import type { HostDisk } from '../../mgmt/src/storage/disks/disk.schema.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from '../system/context.ts'
 import { iscsiDisks } from '../system/iscsi-disks.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Alert } from '../../mgmt/src/alerts/alert.schema.ts'
+import type { Alert } from '../../mgmt/src/model/alerts/alert.schema.ts'
 import { controlsOf } from '../lib/controls.ts'
 import { until } from '../lib/wait.ts'
 import { PASSWORD, type StageContext } from '../system/context.ts'

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { afterAll, expect, it } from 'vitest'
 import { QUICK_LAYERS } from '../../image/containers/root.ts'
-import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
+import type { HostDisk } from '../../mgmt/src/storage/disks/disk.schema.ts'
 import { PREVIOUS } from '../lib/releases.ts'
 import { IscsiServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'

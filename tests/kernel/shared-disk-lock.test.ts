@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import { VOID_AFTER_MS, WAIT_MS } from '../../mgmt/src/storage/types/shared-disk/shared-disk.lock.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from '../system/context.ts'

@@ -1,6 +1,6 @@
 import { pino } from 'pino'
 import { openMetricsArchive } from '../../mgmt/src/core/metrics/archive.ts'
-import { poolSubject } from '../../mgmt/src/insights/forecast.service.ts'
+import { poolSubject } from '../../mgmt/src/monitoring/insights/forecast.service.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 
 const DAY = 86_400

@@ -1,4 +1,4 @@
-import { compareVersions } from '../../mgmt/src/host/updates/version.rules.ts'
+import { compareVersions } from '../../mgmt/src/core/lib/version.rules.ts'
 
 /**
  * The behaviour of systemd-boot for the kernels on the boot partition: names with a number of attempts, and its order

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { inputsHash } from '../../image/inputs.ts'
-import type { HostUpdate } from '../../mgmt/src/host/updates/update.schema.ts'
+import type { HostUpdate } from '../../mgmt/src/updates/host/update.schema.ts'
 import { ApiClient } from '../lib/api.ts'
 import { inRepo } from '../lib/paths.ts'
 import { taskDone } from '../lib/tasks.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { VmAction } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { OPERATIONS } from '../../mgmt/src/testing/walk/operations.ts'
-import { VmAction } from '../../mgmt/src/vms/vm.schema.ts'
 import { isTest, repoFiles, someOf, textOf } from './files.ts'
 
 /** The kinds that are not in the walk with interruptions, and why not. */

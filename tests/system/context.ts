@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
+import type { Vm, VmCreate } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { Network } from '../../mgmt/src/network/network.schema.ts'
 import type { Image } from '../../mgmt/src/storage/storage.schema.ts'
-import type { Vm, VmCreate } from '../../mgmt/src/vms/vm.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
 import type { Visitor } from '../lib/browser.ts'
 import { taskDone } from '../lib/tasks.ts'

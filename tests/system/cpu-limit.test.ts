@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { GUESTS } from '../lib/paths.ts'
 import { GUEST_MS, type StageContext } from './context.ts'
 import { applyRemedy, expectDiagnosis } from './diagnosis.ts'

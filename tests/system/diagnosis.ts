@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core'
 import { expect } from 'vitest'
-import type { VmDiagnosis } from '../../mgmt/src/insights/diagnosis.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
+import type { VmDiagnosis } from '../../mgmt/src/monitoring/insights/diagnosis.schema.ts'
 import { administratorAt } from './administrator.ts'
 import { GUEST_MS, type StageContext } from './context.ts'
 

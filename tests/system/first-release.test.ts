@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { FLOOR_LEVEL, SUPPORTED_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { GUESTS } from '../lib/paths.ts'
 import { uploadImage } from '../lib/upload.ts'
 import { hostPath } from './changes.ts'

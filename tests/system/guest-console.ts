@@ -1,4 +1,4 @@
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { saveArtifact } from '../lib/artifacts.ts'
 import { ConsoleClient } from '../lib/console.ts'
 import { GUEST_MS, type StageContext } from './context.ts'

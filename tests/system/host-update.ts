@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { expect } from 'vitest'
-import type { HostUpdate } from '../../mgmt/src/host/updates/update.schema.ts'
+import type { HostUpdate } from '../../mgmt/src/updates/host/update.schema.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { hostPath } from './changes.ts'

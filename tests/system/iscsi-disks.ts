@@ -1,6 +1,6 @@
 import { afterAll } from 'vitest'
-import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
+import type { HostDisk } from '../../mgmt/src/storage/disks/disk.schema.ts'
 import { IscsiServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from './context.ts'

@@ -1,5 +1,5 @@
 import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
 import { until } from '../lib/wait.ts'
 import { soon } from './three-hosts.ts'

@@ -1,8 +1,8 @@
 import { createCipheriv, hash } from 'node:crypto'
 import { expect } from 'vitest'
+import type { Vm, VmCreate } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { Volume } from '../../mgmt/src/storage/storage.schema.ts'
 import type { SnapshotList } from '../../mgmt/src/vms/snapshots/snapshot.schema.ts'
-import type { Vm, VmCreate } from '../../mgmt/src/vms/vm.schema.ts'
 import { until } from '../lib/wait.ts'
 import type { Accepted, BackupRequests } from './backup-requests.ts'
 

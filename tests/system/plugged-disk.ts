@@ -1,4 +1,4 @@
-import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
+import type { HostDisk } from '../../mgmt/src/storage/disks/disk.schema.ts'
 import { KernelHost } from '../kernel/lab/kernel-host.ts'
 import { until } from '../lib/wait.ts'
 import type { StageContext } from './context.ts'

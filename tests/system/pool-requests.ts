@@ -1,4 +1,4 @@
-import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
+import type { HostDisk } from '../../mgmt/src/storage/disks/disk.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'

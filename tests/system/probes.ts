@@ -1,5 +1,5 @@
 import { expect } from 'vitest'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import { until } from '../lib/wait.ts'
 import type { StageContext } from './context.ts'
 import { guestConsole } from './guest-console.ts'

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { afterAll, afterEach, expect, it } from 'vitest'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
-import type { HostUpdate } from '../../mgmt/src/host/updates/update.schema.ts'
+import type { HostUpdate } from '../../mgmt/src/updates/host/update.schema.ts'
 import { ApiClient } from '../lib/api.ts'
 import { until } from '../lib/wait.ts'
 import { PASSWORD } from './context.ts'

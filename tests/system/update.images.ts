@@ -12,8 +12,8 @@ import { program } from '../../image/qemu/program.ts'
 import { updateSigner } from '../../image/signing.ts'
 import { writeBundle } from '../../image/update-bundle.ts'
 import { encodeExtensionHead, HEAD_BYTES } from '../../mgmt/src/host/extensions/extension-file.schema.ts'
-import type { Manifest } from '../../mgmt/src/host/updates/bundle.format.ts'
 import { testBundle } from '../../mgmt/src/testing/update-bundle.ts'
+import type { Manifest } from '../../mgmt/src/updates/host/bundle.format.ts'
 import { inRepo } from '../lib/paths.ts'
 
 /** Images of other versions, built from the same parts as the one under test, and updates to them. */

@@ -1,11 +1,11 @@
 import { basename, dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
+import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
 import type { Image, Upload, Volume } from '../../mgmt/src/storage/storage.schema.ts'
 import { checksumsOf, readingOf } from '../../mgmt/src/testing/kills/contents.ts'
 import type { State } from '../../mgmt/src/testing/kills/plan.ts'
 import type { SnapshotList } from '../../mgmt/src/vms/snapshots/snapshot.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { type StageContext, TASK_MS } from './context.ts'
 
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { CloudImage, Image } from '../../../mgmt/api-types.ts'
-import { isCloudImage } from '../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
+import { isCloudImage } from '../../../mgmt/src/model/guest/cloud-init.rules.ts'
 import { hasCode } from '../../client/errors.ts'
 import type { CommandSpec } from '../../commands/derive.ts'
 import { UNITS } from '../../commands/fields.ts'

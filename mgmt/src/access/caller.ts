@@ -2,10 +2,10 @@ import type { Permission } from '../core/api/permissions.ts'
 import { type InProject, projectIdOf } from '../core/api/project-id.ts'
 import { collectionNamed } from '../core/kinds/registry.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
+import { isAvailableIn } from '../model/projects/sharing.rules.ts'
 import type { Path, Rights } from './grants/rights.rules.ts'
 import type { Inventory, Item } from './inventory.ts'
 import type { Policy } from './policy.ts'
-import { isAvailableIn } from './projects/sharing.rules.ts'
 
 /** Those who work in any part of a project need to see these, also if they are only shared with it. */
 const USED_BY_PROJECTS = new Set(['projects', 'pools', 'networks', 'images'])

@@ -5,15 +5,15 @@ import { followKind, readKind } from '../core/kinds/kind-reader.ts'
 import { allKinds } from '../core/kinds/registry.ts'
 import { ownerOf } from '../core/shares/share.rules.ts'
 import { createShares } from '../core/shares/shares.ts'
+import { folderKind } from '../model/folders/folder.kind.ts'
+import { projectKind } from '../model/projects/project.kind.ts'
+import { vmKind } from '../model/vms/vm.kind.ts'
 import { networkKind, overlayNetworkKind } from '../network/network.kind.ts'
 import { routerKind } from '../network/routers/router.kind.ts'
 import { securityGroupKind } from '../network/security/security-group.kind.ts'
 import { imageKind, poolKind, uploadKind, volumeKind } from '../storage/storage.kind.ts'
-import { folderKind } from '../vms/folders/folder.kind.ts'
 import { snapshotKind } from '../vms/snapshots/snapshot.kind.ts'
-import { vmKind } from '../vms/vm.kind.ts'
 import type { Path } from './grants/rights.rules.ts'
-import { projectKind } from './projects/project.kind.ts'
 
 /** Deleted resources are remembered for their last events, and for the tasks that deleted them. */
 const DELETED = { total: 10_000, reserve: 0, perProject: 10_000, perUser: 10_000 }

@@ -5,11 +5,11 @@ import { ROLE_PERMISSIONS, type Role } from '../core/api/permissions.ts'
 import type { Core } from '../core/api/ports.ts'
 import type { Kind, Resource } from '../core/kinds/declarations.ts'
 import { followKind } from '../core/kinds/kind-reader.ts'
+import { projectKind } from '../model/projects/project.kind.ts'
 import { grantKind, roleKind, userGroupKind } from './grants/grant.kind.ts'
 import type { GrantConfig, UserGroupConfig } from './grants/grant.schema.ts'
 import { limitedBy, type Rights, rightsFrom, scopeIdOf } from './grants/rights.rules.ts'
 import { withImplied } from './grants/roles.rules.ts'
-import { projectKind } from './projects/project.kind.ts'
 
 export type Policy = Awaited<ReturnType<typeof followPolicy>>
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { VmShownDisk } from '../model/vms/device-config.schema.ts'
 import { type Customer, type Provider, provider } from '../testing/customers.ts'
 import { created, uploadedIso } from '../testing/tenants.ts'
-import type { VmShownDisk } from '../vms/devices/device-config.schema.ts'
 
 /** What the provider has set or withdrawn holds, whichever way a member takes. */
 

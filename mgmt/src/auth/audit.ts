@@ -1,5 +1,5 @@
 import { REFUSED_READ } from '../core/api/refused-read.ts'
-import { asOwnGroup, type Count, type HolderNamed, surplusOf } from '../core/shares/share.rules.ts'
+import { asOwnGroup, type ConsumerNamed, type Count, surplusOf } from '../core/shares/share.rules.ts'
 import type { SqlDatabase } from '../core/store/database.ts'
 import type { AuditRecord } from './auth.schema.ts'
 import { userBehind } from './user.rules.ts'
@@ -17,7 +17,7 @@ const BURSTS = { reads: 30, changes: 1_000 }
 interface Options<Details> {
   keepRecords?: number
   keepRefused?: number
-  holderNamed?: HolderNamed
+  consumerNamed?: ConsumerNamed
   /** Called after the commit of each record. */
   written?(record: AuditRecord, details: Details | undefined): void
 }
@@ -29,7 +29,7 @@ export function auditStore<Details = never>(
   {
     keepRecords = KEEP_RECORDS,
     keepRefused = KEEP_REFUSED,
-    holderNamed = who => asOwnGroup(userBehind(who)),
+    consumerNamed = who => asOwnGroup(userBehind(who)),
     written,
   }: Options<Details> = {},
   /** Called within the commit of each record. */
@@ -58,7 +58,7 @@ export function auditStore<Details = never>(
   /** Those who have most records lose their oldest. */
   const prune = db.transaction(() => {
     if ((count.get() ?? 0) <= keepRecords) return
-    for (const [who, surplus] of surplusOf(byCaller.all(), holderNamed, keepRecords)) pruneOf.run(who, surplus)
+    for (const [who, surplus] of surplusOf(byCaller.all(), consumerNamed, keepRecords)) pruneOf.run(who, surplus)
   })
   const write = db.transaction((record: Omit<AuditRecord, 'id'>, details: Details | undefined) => {
     const numbered = { id: Number(insert.run(record).lastInsertRowid), ...record }

@@ -1,8 +1,7 @@
 import { z } from 'zod'
-import { Id, ListQuery, listOf, Timestamp } from '../core/api/common.schema.ts'
+import { ConfirmWithin, Id, ListQuery, listOf, Timestamp } from '../core/api/common.schema.ts'
 import { PERMISSIONS, ROLES } from '../core/api/permissions.ts'
-import { ConfirmWithin } from '../host/changes/change.schema.ts'
-import { SshKeys } from '../vms/cloud-init/cloud-init.schema.ts'
+import { SshKeys } from '../model/guest/cloud-init.schema.ts'
 import { PasskeyAssertion } from './two-factor/passkey.schema.ts'
 import { ADMINISTRATOR, plainName } from './user.rules.ts'
 

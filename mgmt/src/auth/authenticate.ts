@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import type { Principal } from '../core/api/http.ts'
-import type { Identity } from '../core/http/auth-guard.ts'
+import type { Identity } from '../core/http/authentication.ts'
 import type { Directory } from './directory.port.ts'
 import { SESSION_COOKIE, type SessionStore } from './sessions.ts'
 import { hashOfToken, type TokenStore } from './tokens.ts'

@@ -3,9 +3,9 @@ import { readKind } from '../core/kinds/kind-reader.ts'
 import { openKind } from '../core/kinds/kind-store.ts'
 import { openRecords, type Records } from '../core/kinds/record-store.ts'
 import { joinWrites, transact } from '../core/kinds/transaction.ts'
+import { folderKind } from '../model/folders/folder.kind.ts'
+import { vmKind } from '../model/vms/vm.kind.ts'
 import { poolKind } from '../storage/storage.kind.ts'
-import { folderKind } from '../vms/folders/folder.kind.ts'
-import { vmKind } from '../vms/vm.kind.ts'
 import {
   type Attempt,
   attemptsRecord,

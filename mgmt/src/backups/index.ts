@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import type { Problem } from '../alerts/problems.rules.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
+import type { Problem } from '../monitoring/alerts/problems.rules.ts'
 import { screenshotsIn } from '../system/files/screenshots.ts'
 import type { BackupContext } from './backup.context.ts'
 import { type BackupStore, backupStore } from './backup.store.ts'

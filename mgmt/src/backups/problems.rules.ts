@@ -1,4 +1,4 @@
-import type { Problem } from '../alerts/problems.rules.ts'
+import type { Problem } from '../monitoring/alerts/problems.rules.ts'
 import type { StoredJob, StoredTarget, TargetStatus } from './backup.kind.ts'
 import { type Inventory, jobRef, type Member, membersOf, overdueMembers } from './jobs/job.rules.ts'
 import { whyIncomplete } from './jobs/selection.rules.ts'

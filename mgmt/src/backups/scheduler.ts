@@ -1,6 +1,6 @@
-import { runsVms } from '../cluster/roles/role.rules.ts'
 import { dueAround } from '../core/lib/schedule.rules.ts'
 import { allSteps, oneByOne } from '../core/lib/together.ts'
+import { runsVms } from '../model/members/role.rules.ts'
 import { type BackupContext, BY_SCHEDULE } from './backup.context.ts'
 import type { StoredJob, StoredTarget } from './backup.kind.ts'
 import type { BootTestService } from './boot-tests/boot-test.service.ts'

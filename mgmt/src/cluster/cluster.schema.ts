@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { HostName } from '../auth/auth.schema.ts'
 import { Id, Name, Timestamp } from '../core/api/common.schema.ts'
 import { FeatureLevel, LevelObstacle } from '../core/level/level.schema.ts'
-import { HostRole } from './roles/role.schema.ts'
+import { HostRole } from '../model/members/role.schema.ts'
 
 /** The state of another host as seen by this one. `unreachable`: it does not respond; its VMs may still be running. */
 export const MemberStatus = z.enum(['joining', 'online', 'unreachable', 'leaving'])

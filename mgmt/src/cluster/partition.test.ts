@@ -4,7 +4,7 @@ import { Segment } from '../../../tests/lib/segment.ts'
 import { PASSWORD, SimService } from '../../../tests/lib/service.ts'
 import { taskDone } from '../../../tests/lib/tasks.ts'
 import { until } from '../../../tests/lib/wait.ts'
-import type { Vm } from '../vms/vm.schema.ts'
+import type { Vm } from '../model/vms/vm.schema.ts'
 import type { Cluster } from './cluster.schema.ts'
 
 const NAMES = ['alpha', 'bravo', 'charlie'] as const

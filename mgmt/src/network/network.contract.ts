@@ -96,9 +96,11 @@ export function networkContract(makeDriver: () => Promise<NetworkDriver>): void 
 
   it('replaces the rules that protect other machines, also by none', async () => {
     const driver = await makeDriver()
-    await expect(driver.guard({ members: ['192.0.2.1', '192.0.2.2'], storage: ['192.0.2.2'] })).resolves.toBeUndefined()
-    await expect(driver.guard({ members: [], storage: [] })).resolves.toBeUndefined()
-    await expect(driver.guardUplink()).resolves.toBeUndefined()
+    await expect(
+      driver.shield({ members: ['192.0.2.1', '192.0.2.2'], storage: ['192.0.2.2'] }),
+    ).resolves.toBeUndefined()
+    await expect(driver.shield({ members: [], storage: [] })).resolves.toBeUndefined()
+    await expect(driver.shieldUplink()).resolves.toBeUndefined()
   })
 
   it('reports the subnets of the host without those of its own networks', async () => {

@@ -8,7 +8,6 @@ import { flowsOf } from '../system/network/ovs-control.ts'
 import { ipv4AddressesOf } from '../system/network/reach.ts'
 import * as systemctl from '../system/systemd/systemctl.ts'
 import { renderDnsmasq, dnsmasqUnit as unit } from './dnsmasq.render.ts'
-import { GUARD_TABLE, renderGuard, UPLINK_FLOWS, UPLINK_PRIORITY } from './guard/guard.render.ts'
 import { isUplinkBridge } from './host-networks/devices.rules.ts'
 import { gatewayOf, type NatConfig, natOf } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec, ObservedNetwork } from './network.driver.ts'
@@ -16,6 +15,7 @@ import { bridgeMac, bridgeOf, bridgeOfUplink, isOurBridge } from './network.rule
 import type { Lease } from './network.schema.ts'
 import { renderFilter, TABLE } from './nft.render.ts'
 import { nameFilesOf } from './overlay/names.render.ts'
+import { renderShield, SHIELD_TABLE, UPLINK_FLOWS, UPLINK_PRIORITY } from './shield/shield.render.ts'
 
 export interface OvsNetworkOptions {
   /** Created by a unit of the image; never changed here. */
@@ -92,12 +92,12 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
     return { up: true, problem: null, gateway }
   }
 
-  /** The last script for the guard's table, and how the kernel listed the table after it. */
-  let guarded: { script: string; listing: string } | undefined
+  /** The last script for the shield's table, and how the kernel listed the table after it. */
+  let shielded: { script: string; listing: string } | undefined
   /** By bridge, its flows after ours were added. */
   const uplinkFlows = new Map<string, string>()
 
-  const guardBridge = async (bridge: string) => {
+  const shieldBridge = async (bridge: string) => {
     if ((await flowsOf(bridge)).join() === uplinkFlows.get(bridge)) return
     await ovs.addFlows(bridge, UPLINK_FLOWS)
     const flows = await flowsOf(bridge)
@@ -113,17 +113,17 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
       await nft.run(renderFilter(specs, uplinkBridge))
     },
 
-    async guard(infrastructure) {
-      const script = renderGuard(infrastructure)
-      if (script === guarded?.script && guarded.listing === (await nft.listTable(GUARD_TABLE))) return
+    async shield(infrastructure) {
+      const script = renderShield(infrastructure)
+      if (script === shielded?.script && shielded.listing === (await nft.listTable(SHIELD_TABLE))) return
       await nft.run(script)
-      const listing = await nft.listTable(GUARD_TABLE)
-      guarded = listing === undefined ? undefined : { script, listing }
+      const listing = await nft.listTable(SHIELD_TABLE)
+      shielded = listing === undefined ? undefined : { script, listing }
     },
     monitorFilter: nft.monitor,
-    async guardUplink() {
+    async shieldUplink() {
       const further = (await ip.interfaceNames()).filter(isUplinkBridge)
-      for (const bridge of [uplinkBridge, ...further]) await guardBridge(bridge)
+      for (const bridge of [uplinkBridge, ...further]) await shieldBridge(bridge)
     },
     resolve: ipv4AddressesOf,
 

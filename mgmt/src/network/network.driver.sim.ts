@@ -1,9 +1,9 @@
 import { ApiError } from '../core/api/errors.ts'
 import { formatAddress, parseAddress } from '../core/lib/ipv4.ts'
-import type { Infrastructure } from './guard/guard.render.ts'
 import { gatewayOf, natOf } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
 import type { Lease } from './network.schema.ts'
+import type { Infrastructure } from './shield/shield.render.ts'
 import { hasSubnet } from './type.rules.ts'
 
 /** A network adapter of a running VM. */
@@ -29,7 +29,7 @@ export interface SimNetworks extends NetworkDriver {
   /** Filtered and configured networks, for tests. */
   readonly filtered: ReadonlySet<string>
   readonly applied: ReadonlyMap<string, NetworkSpec>
-  readonly guarded: Infrastructure | undefined
+  readonly shielded: Infrastructure | undefined
   /** Simulates a restart of Open vSwitch, or a manual change. */
   lose(id: string): void
   /** To be called when adapters were added or removed. */
@@ -43,7 +43,7 @@ export function createSimNetworks(options: SimNetworkOptions = {}): SimNetworks 
   const applied = new Map<string, NetworkSpec>()
   let filtered = new Set<string>()
   const watchers = new Set<() => void>()
-  let guarded: Infrastructure | undefined
+  let shielded: Infrastructure | undefined
   let calls = 0
 
   const mayFail = async (id: string) => {
@@ -62,8 +62,8 @@ export function createSimNetworks(options: SimNetworkOptions = {}): SimNetworks 
     get filtered() {
       return filtered
     },
-    get guarded() {
-      return guarded
+    get shielded() {
+      return shielded
     },
     lose(id) {
       applied.delete(id)
@@ -76,10 +76,10 @@ export function createSimNetworks(options: SimNetworkOptions = {}): SimNetworks 
       filtered = new Set(specs.filter(spec => natOf(spec.config) !== undefined).map(spec => spec.id))
     },
 
-    async guard(infrastructure) {
-      guarded = infrastructure
+    async shield(infrastructure) {
+      shielded = infrastructure
     },
-    guardUplink: async () => {},
+    shieldUplink: async () => {},
 
     async resolve(name) {
       const addresses = options.names?.[name]

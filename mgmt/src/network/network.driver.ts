@@ -1,6 +1,6 @@
 import type { StreamSpec } from '../core/workers/workers.ts'
-import type { Infrastructure } from './guard/guard.render.ts'
 import type { Lease, NetworkConfig } from './network.schema.ts'
+import type { Infrastructure } from './shield/shield.render.ts'
 
 /** A network as configured on the host. `bridge` has at most 15 bytes, the kernel's limit for interface names. */
 export interface NetworkSpec {
@@ -24,11 +24,11 @@ export interface NetworkDriver {
    */
   filter(specs: readonly NetworkSpec[]): Promise<void>
   /** Sets or restores the rules that protect these machines from guests, and the tunnels from unencrypted packets. */
-  guard(infrastructure: Infrastructure): Promise<void>
+  shield(infrastructure: Infrastructure): Promise<void>
   /** Makes checks of the packet filter cheaper, for as long as it runs. */
   monitorFilter?: StreamSpec['run']
   /** Keeps guests on any uplink from hiding a VLAN tag behind another one. A restart of the switch undoes it. */
-  guardUplink(): Promise<void>
+  shieldUplink(): Promise<void>
   /** The IPv4 addresses of a name. */
   resolve(name: string): Promise<string[]>
   apply(spec: NetworkSpec): Promise<void>

@@ -5,10 +5,10 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { exec } from '../system/exec.ts'
 import { parseLeases } from '../system/network/dnsmasq.ts'
 import { renderDnsmasq } from './dnsmasq.render.ts'
-import { renderGuard } from './guard/guard.render.ts'
 import { natSpec } from './network.contract.ts'
 import { renderFilter } from './nft.render.ts'
 import { MESH, TUNNEL_PORT } from './overlay/overlay.rules.ts'
+import { renderShield } from './shield/shield.render.ts'
 
 /**
  * Real packets through the real rules and the real DHCP server, in separate network namespaces: `host` with the bridges
@@ -175,7 +175,7 @@ describe.runIf(possible)('packets of NAT networks', () => {
       await cable(host, 'aside', out, 'eth1')
       await address(host, 'aside', '203.0.113.1/24')
       await address(out, 'eth1', `${ASIDE}/24`)
-      const input = renderGuard({ members: [MEMBER], storage: [STORAGE] })
+      const input = renderShield({ members: [MEMBER], storage: [STORAGE] })
       await exec('ip', ['netns', 'exec', host, 'nft', '-f', '-'], { input })
       const servers = `for (const port of [53, 631, 2049, 4420, 3260])
         require('node:net').createServer(s => s.on('error', () => {}).end()).listen(port)`

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { NameServer4, UnicastMac } from '../core/api/address.schema.ts'
+import { Cidr4, NameServer4, UnicastMac } from '../core/api/address.schema.ts'
 import { Description, Id, listOf, Name, shownProject, Timestamp, wantedProject } from '../core/api/common.schema.ts'
 import { adminOnly, open } from '../core/api/field-marks.ts'
 import { dhcpOptionFields } from './dhcp/options.schema.ts'
@@ -8,7 +8,6 @@ import { ETHERNET_MTU, GUEST_MTU, MTU_RANGE } from './overlay/mtu.rules.ts'
 import { parseTrunk, parseVlan } from './vlan.rules.ts'
 
 const Ipv4 = z.ipv4()
-export const Cidr4 = z.cidrv4()
 
 /** VMs are connected to the physical network of an uplink, untagged, in a VLAN, or by a trunk. */
 export const BridgedConfig = z.strictObject({

@@ -94,7 +94,7 @@ const adapter = { kind: 'vms', id: newId(), name: 'web-1' } as const
 
 it('guests are kept from the members and storage servers that the records name, as these change', async () => {
   await using t = await make({ names: { 'nas.example': ['192.0.2.20', '192.0.2.21'] } }, 60_000)
-  expect(t.driver.guarded).toEqual({ members: [], storage: [] })
+  expect(t.driver.shielded).toEqual({ members: [], storage: [] })
   const put = (key: string, value: object) => ({ op: 'put', key, value }) as const
   const pool = (source: object) => put(recordKey('pools', newId()), storedValue('pools', 'pool', newId(), { source }))
   const target = (portal: string) => ({ target: 'iqn.2026-01.example:vms', portals: [portal], user: null })
@@ -117,10 +117,10 @@ it('guests are kept from the members and storage servers that the records name, 
   ])
   const others = ['192.0.2.30', '192.0.2.31', '192.0.2.40', '192.0.2.41']
   await expect
-    .poll(() => t.driver.guarded)
+    .poll(() => t.driver.shielded)
     .toEqual({ members: ['192.0.2.7'], storage: ['192.0.2.20', '192.0.2.21', ...others] })
   await t.core.store.commit([{ op: 'delete', key: nfs.key }])
-  await expect.poll(() => t.driver.guarded?.storage).toEqual(others)
+  await expect.poll(() => t.driver.shielded?.storage).toEqual(others)
 })
 
 describe('first start', () => {

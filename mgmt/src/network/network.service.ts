@@ -11,8 +11,6 @@ import { requireStoredShare } from '../core/shares/share.rules.ts'
 import { withFreeName } from '../core/store/own.ts'
 import type { NetworkUsagePort } from '../vms/vm.port.ts'
 import { attachmentOf, switchOf } from './attachment.rules.ts'
-import type { Infrastructure } from './guard/guard.render.ts'
-import { createGuard } from './guard/guard.ts'
 import type { UplinkPort } from './host-networks/host-network.port.ts'
 import { natOf, subnet6Of, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
@@ -27,6 +25,8 @@ import { createOverlayService, type OverlayService } from './overlay/overlay.ser
 import type { RoutingPort } from './routers/router.port.ts'
 import { groupsOf } from './security/membership.rules.ts'
 import { policyStore } from './security/policy.store.ts'
+import type { Infrastructure } from './shield/shield.render.ts'
+import { createShield } from './shield/shield.ts'
 import { isTunnelled } from './type.rules.ts'
 
 export interface NetworkService extends Service, NetworkPort {
@@ -67,7 +67,7 @@ export function createNetworkService(
   const records = networkRecords(core)
   const policies = policyStore(core.store)
   const watch = createNetworkWatch(core, driver)
-  const guard = createGuard(core, driver)
+  const shield = createShield(core, driver)
   const overlay = createOverlayService(
     core,
     {
@@ -86,7 +86,7 @@ export function createNetworkService(
         })),
       natLeases: ({ networkId, mac }) =>
         watch.leases(networkId).flatMap(lease => (lease.mac === mac ? lease.address : [])),
-      requireGuard: async () => (guard.isInPlace() ? undefined : await guard.update()),
+      requireShield: async () => (shield.isInPlace() ? undefined : await shield.update()),
     },
     checkEveryMs,
   )
@@ -227,7 +227,7 @@ export function createNetworkService(
       title: 'Checking and repairing networks',
       everyMs: checkEveryMs,
       alert: false,
-      run: () => inTurn(() => allSteps(() => guard.update(true), driver.guardUplink, checkOverlays, converge)),
+      run: () => inTurn(() => allSteps(() => shield.update(true), driver.shieldUplink, checkOverlays, converge)),
     })
     const changes = workers.add('overlay-changes', {
       title: 'Applying changes of overlay networks',
@@ -240,7 +240,7 @@ export function createNetworkService(
       pauseMs: LEASES_PAUSE_MS,
       run: async () => await watch.refreshLeases(await readySpecs()).finally(overlay.leasesChanged),
     })
-    await guard.follow()
+    await shield.follow()
     await overlay.start()
     await readKind(core.store, overlayNetworkKind).follow(() => changes.wake(), following)
     const followRole = () => {
@@ -260,10 +260,10 @@ export function createNetworkService(
     const uplink = network.type === 'bridged' ? network.uplink : undefined
     const ofUplink = uplink === undefined ? undefined : uplinkTrouble(ports.hostNetworks?.uplinkState(uplink))
     const trouble = isTunnelled(network) ? overlay.troubleOf(record.id) : ofUplink
-    const isUnguarded = network.type !== 'bridged' && !guard.isInPlace()
+    const isUnshielded = network.type !== 'bridged' && !shield.isInPlace()
     const ofFilter = overlay.carries(record.id) ? overlay.policyTrouble() : undefined
     const problem =
-      trouble?.problem ?? found ?? ofFilter ?? (isUnguarded ? 'The packet filter rules are missing.' : null)
+      trouble?.problem ?? found ?? ofFilter ?? (isUnshielded ? 'The packet filter rules are missing.' : null)
     return {
       id: record.id,
       name: record.name,
@@ -384,7 +384,7 @@ export function createNetworkService(
     },
 
     ovn: overlay,
-    infrastructure: guard.infrastructure,
+    infrastructure: shield.infrastructure,
     checkAddresses: overlay.checkAddresses,
     isFiltered: overlay.isFiltered,
     isRouted: overlay.isRouted,

@@ -1,4 +1,4 @@
-import type { Problem } from '../alerts/problems.rules.ts'
+import type { Problem } from '../monitoring/alerts/problems.rules.ts'
 import type { RecordOf, World } from './world.rules.ts'
 
 /** A VM is only as encrypted and as shared as the least of its disks. Pure. */

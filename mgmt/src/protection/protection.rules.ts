@@ -3,9 +3,9 @@ import type { ResourceRef } from '../core/api/common.schema.ts'
 import type { Change } from '../core/loss/judge.ts'
 import { type Loss, Protection } from '../core/loss/loss.schema.ts'
 import { candidateOf, groupsOf } from '../network/security/membership.rules.ts'
+import { plainText } from '../storage/volumes/intent.rules.ts'
 import { volumesOf } from '../vms/migration/migration.rules.ts'
 import { verdictOf } from '../vms/obstacles/verdict.rules.ts'
-import { plainText } from './intent.rules.ts'
 import { concernedBy, partOf, type RecordOf, vmWith, type World, worldAfter } from './world.rules.ts'
 
 /** What protects a VM, and what a change takes away. Pure. */

@@ -3,12 +3,12 @@ import type { Kind, ResourceOf } from '../core/kinds/declarations.ts'
 import type { Change } from '../core/loss/judge.ts'
 import { replicationKind } from '../disaster-recovery/replication/replication.kind.ts'
 import { standbyKind } from '../disaster-recovery/standby/standby.kind.ts'
+import { folderKind } from '../model/folders/folder.kind.ts'
+import { vmKind } from '../model/vms/vm.kind.ts'
 import { networkKind } from '../network/network.kind.ts'
 import { securityGroupKind } from '../network/security/security-group.kind.ts'
 import { imageKind, poolKind, volumeKind } from '../storage/storage.kind.ts'
-import { folderKind } from '../vms/folders/folder.kind.ts'
 import { snapshotKind } from '../vms/snapshots/snapshot.kind.ts'
-import { vmKind } from '../vms/vm.kind.ts'
 
 /** The kinds on which protections depend. */
 export const WORLD_KINDS = {

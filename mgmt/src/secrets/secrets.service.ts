@@ -5,7 +5,7 @@ import { openRecords } from '../core/kinds/record-store.ts'
 import { isKind, kindsNamed } from '../core/kinds/registry.ts'
 import { type StoredSecret, secretsIn } from '../core/secrets/stored-secrets.ts'
 import type { Store } from '../core/store/store.ts'
-import * as iscsi from '../host/iscsi/iscsi.kind.ts'
+import * as iscsi from '../storage/iscsi/iscsi.kind.ts'
 import type { SecretInfo } from './secrets.schema.ts'
 
 const MAC_DIGITS = 12

@@ -8,7 +8,7 @@ import { planKind, startLockRecord, takeoverRecord } from '../disaster-recovery/
 import { memberIdsOf } from '../disaster-recovery/recovery-plans/plan.rules.ts'
 import { replicationKind } from '../disaster-recovery/replication/replication.kind.ts'
 import { standbyKind } from '../disaster-recovery/standby/standby.kind.ts'
-import { vmKind } from '../vms/vm.kind.ts'
+import { vmKind } from '../model/vms/vm.kind.ts'
 
 /** What needs a link in order to work, by the id of its site, which may have been removed. */
 export async function dependentsBySite(store: Store): Promise<Map<string, ResourceRef[]>> {

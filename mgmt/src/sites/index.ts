@@ -34,7 +34,7 @@ const SITE_BYTES = 64 * 1024 ** 2
 const CHANNEL_BYTES = 96 * 1024
 
 export interface SitesFeature extends Feature<SitesPort>, Pick<ReturnType<typeof createVisitors>, 'identify'> {
-  /** Lets other sites connect to the application, and their users send requests. It precedes the guard. */
+  /** Lets other sites connect to the application, and their users send requests. It precedes authentication. */
   attach(app: FastifyInstance, upgrades: Server, audit: AuditLog): void
 }
 

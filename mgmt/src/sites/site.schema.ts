@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { Severity } from '../alerts/alert.schema.ts'
 import { Id, Name, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
+import { Severity } from '../model/alerts/alert.schema.ts'
 import { MAX_FOUND_VMS } from './search.rules.ts'
 
 export const MAX_ADDRESSES = 8

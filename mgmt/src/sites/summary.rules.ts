@@ -1,8 +1,8 @@
-import type { Alert } from '../alerts/alert.schema.ts'
 import type { ClusterMember } from '../cluster/cluster.schema.ts'
 import type { HostCapacity } from '../cluster/placement/placement.rules.ts'
+import type { Alert } from '../model/alerts/alert.schema.ts'
+import type { Vm } from '../model/vms/vm.schema.ts'
 import type { Pool } from '../storage/storage.schema.ts'
-import type { Vm } from '../vms/vm.schema.ts'
 import { MAX_ALERTS, MAX_TEXT, type SiteSummary } from './site.schema.ts'
 
 const SEVERITIES = ['critical', 'warning', 'info']

@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream'
 import type { ByteRange } from '../core/lib/block-map.ts'
 import type { Parser, ReadPart } from '../core/parsers/parser.ts'
+import type { Provisioning } from '../model/vms/provisioning.schema.ts'
 import type { ForeignDisk } from './content/foreign-disk.rules.ts'
 import type { Remedy } from './content/remedy.rules.ts'
 import type { Extent } from './content/vmdk/descriptor.rules.ts'
@@ -11,7 +12,6 @@ import type { BootFirmware } from './storage.schema.ts'
 import type { StoredPool } from './storage.store.ts'
 import type { Span } from './tracking/tracking.port.ts'
 import type { VolumeWriter } from './volumes/layer.port.ts'
-import type { Provisioning } from './volumes/provisioning.schema.ts'
 
 export interface Space {
   capacityBytes: number

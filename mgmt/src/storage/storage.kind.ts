@@ -1,11 +1,11 @@
 import { z } from 'zod'
 import { Description, Id } from '../core/api/common.schema.ts'
 import { defineCollection, defineKind } from '../core/kinds/declarations.ts'
-import { StoredDiskLimits } from '../vms/hardware/hardware.schema.ts'
+import { StoredDiskLimits } from '../model/hardware/hardware.schema.ts'
+import { Provisioning } from '../model/vms/provisioning.schema.ts'
 import { DownloadSource } from './download/download.schema.ts'
 import { BootFirmware, ImageKind } from './storage.schema.ts'
 import { StoredSource } from './types/source.schema.ts'
-import { Provisioning } from './volumes/provisioning.schema.ts'
 
 /** The stored part of each kind; detected values (hash, format) never change afterwards. */
 

@@ -3,14 +3,14 @@ import type { Obstacle } from '../core/api/obstacle.schema.ts'
 import type { Requestor } from '../core/api/ports.ts'
 import type { InProject } from '../core/api/project-id.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
-import type { DiskLimits } from '../vms/hardware/hardware.schema.ts'
+import type { DiskLimits } from '../model/hardware/hardware.schema.ts'
+import type { Provisioning } from '../model/vms/provisioning.schema.ts'
 import type { ArchivePort } from './archive/archive.port.ts'
 import type { ExportPort } from './export/export.port.ts'
 import type { VolumeMovePort } from './migration/move.port.ts'
 import type { BootFirmware, Pool, Volume } from './storage.schema.ts'
 import type { TrackingPort } from './tracking/tracking.port.ts'
 import type { CopyTask, LayerPort } from './volumes/layer.port.ts'
-import type { Provisioning } from './volumes/provisioning.schema.ts'
 
 /** A file that the hypervisor opens as a disk. */
 export interface DiskFile {

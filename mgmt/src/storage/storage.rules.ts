@@ -1,8 +1,8 @@
 import { ApiError } from '../core/api/errors.ts'
 import { formatSize } from '../core/lib/size.ts'
+import type { Provisioning } from '../model/vms/provisioning.schema.ts'
 import type { FreeSpace, ImageInfo, Space } from './storage.driver.ts'
 import type { ImageKind, PoolAlert } from './storage.schema.ts'
-import type { Provisioning } from './volumes/provisioning.schema.ts'
 
 /** Checks of requests to storage; pure, so that each refusal can be read and tested by itself. */
 

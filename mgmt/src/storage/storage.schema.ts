@@ -11,11 +11,11 @@ import {
   wantedProject,
 } from '../core/api/common.schema.ts'
 import { open, refersTo } from '../core/api/field-marks.ts'
-import { Firmware } from '../vms/vm.schema.ts'
+import { Provisioning } from '../model/vms/provisioning.schema.ts'
+import { Firmware } from '../model/vms/vm.schema.ts'
 import { NewPassphrase, Passphrase } from './encryption/encryption.schema.ts'
 import { PoolMirror } from './mirrors/mirror.schema.ts'
 import { POOL_TYPES, PoolSource, PoolSourceInput } from './types/source.schema.ts'
-import { Provisioning } from './volumes/provisioning.schema.ts'
 
 const PoolStatus = z.enum(['online', 'offline'])
 const PoolAlert = z.enum(['none', 'warning', 'critical'])

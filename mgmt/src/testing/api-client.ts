@@ -1,6 +1,6 @@
 import type { LightMyRequestResponse } from 'fastify'
 import { expect } from 'vitest'
-import type { Vm } from '../vms/vm.schema.ts'
+import type { Vm } from '../model/vms/vm.schema.ts'
 import type { TestApp } from './app.ts'
 import { fixedLevel } from './level.ts'
 

@@ -1,7 +1,7 @@
 import { mkdir, rm, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, vi } from 'vitest'
-import type { Vm } from '../vms/vm.schema.ts'
+import type { Vm } from '../model/vms/vm.schema.ts'
 import { type TestHost, testCluster } from './cluster.ts'
 
 export const SOON = { timeout: 30_000 }

@@ -1,7 +1,7 @@
-import type { StoredCloudInit } from '../vms/cloud-init/cloud-init.schema.ts'
-import type { DiskBus } from '../vms/devices/devices.schema.ts'
+import type { StoredCloudInit } from '../model/guest/cloud-init.schema.ts'
+import type { DiskBus } from '../model/vms/devices.schema.ts'
+import type { VmConfig } from '../model/vms/vm.schema.ts'
 import type { VmSpec } from '../vms/vm.driver.ts'
-import type { VmConfig } from '../vms/vm.schema.ts'
 
 /** The stored cloud-init settings of a cloud image's guest. */
 export const CLOUD_INIT: StoredCloudInit = {

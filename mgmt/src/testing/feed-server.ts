@@ -4,8 +4,8 @@ import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
 import type { Signer } from '../core/lib/signatures.ts'
-import { encodeFeed } from '../update-feed/feed.format.ts'
-import type { FeedContent, Release } from '../update-feed/feed.schema.ts'
+import { encodeFeed } from '../updates/feed/feed.format.ts'
+import type { FeedContent, Release } from '../updates/feed/feed.schema.ts'
 
 export const FEED_PATH = '/releases/limiquantix.lqxfeed'
 

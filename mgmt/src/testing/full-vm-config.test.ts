@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { z } from 'zod'
-import { VmConfig } from '../vms/vm.schema.ts'
+import { VmConfig } from '../model/vms/vm.schema.ts'
 import { differingPaths, fullVmConfig } from './full-vm-config.ts'
 
 /** The paths of the schema at which a value has nothing, or the default. */

@@ -1,5 +1,5 @@
 import { newId } from '../core/lib/id.ts'
-import type { VmConfig } from '../vms/vm.schema.ts'
+import type { VmConfig } from '../model/vms/vm.schema.ts'
 
 /** No field is optional, at any depth: a field that is added to the schema does not compile until it is set here. */
 type Complete<T> = T extends object ? { [K in keyof T]-?: Complete<NonNullable<T[K]>> } : T

@@ -12,9 +12,9 @@ import { membershipFiles } from '../cluster/membership/membership.ts'
 import { type KindStore, openKind } from '../core/kinds/kind-store.ts'
 import { exchangeableStore } from '../core/store/exchangeable.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
+import { vmKind } from '../model/vms/vm.kind.ts'
+import type { VmConfig } from '../model/vms/vm.schema.ts'
 import { processMember } from '../system/etcd/member.process.ts'
-import { vmKind } from '../vms/vm.kind.ts'
-import type { VmConfig } from '../vms/vm.schema.ts'
 import { SMALL_VM } from './stored-values.ts'
 
 const log = pino({ level: process.env.LOG_LEVEL ?? 'silent' })

@@ -1,10 +1,10 @@
 import '../host/overview/host.kind.ts'
-import '../vms/vm.kind.ts'
+import '../model/vms/vm.kind.ts'
 import { Readable } from 'node:stream'
 import type { Members } from '../cluster/membership/members.ts'
 import type { PeerClient } from '../cluster/peers/client.ts'
 import { newId } from '../core/lib/id.ts'
-import type { Vm } from '../vms/vm.schema.ts'
+import type { Vm } from '../model/vms/vm.schema.ts'
 
 export const runningVm = (index: number, hostId: string): Vm => {
   const [id, at] = [newId(), '2026-12-21T10:00:00.000Z']

@@ -1,7 +1,7 @@
 import { expect, vi } from 'vitest'
 import type { BackupJob } from '../backups/jobs/job.schema.ts'
+import type { Vm } from '../model/vms/vm.schema.ts'
 import type { Pool, Volume } from '../storage/storage.schema.ts'
-import type { Vm } from '../vms/vm.schema.ts'
 import type { ApiClient } from './api-client.ts'
 
 /** What protects VMs, as a user would work it out from the lists of the API. It shares no code with `protection/`. */

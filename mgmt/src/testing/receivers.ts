@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server'
-import type { webhookBody } from '../notifications/message.rules.ts'
+import type { webhookBody } from '../monitoring/notifications/message.rules.ts'
 import { clusterCertificates } from './cluster-ca.ts'
 
 /** Servers on loopback that receive notifications. Each has an `accepts`, which a test replaces to make it fail. */

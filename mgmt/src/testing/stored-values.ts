@@ -1,4 +1,4 @@
-import { VmConfig } from '../vms/vm.schema.ts'
+import { VmConfig } from '../model/vms/vm.schema.ts'
 
 /** The config of a VM without devices. */
 export const SMALL_VM = VmConfig.parse({

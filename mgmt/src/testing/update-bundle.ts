@@ -1,7 +1,7 @@
 import { createHash, generateKeyPairSync } from 'node:crypto'
 import { FIRST_LEVEL, SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
 import type { Signer, UpdateKeys } from '../core/lib/signatures.ts'
-import { encodeHead, type Manifest } from '../host/updates/bundle.format.ts'
+import { encodeHead, type Manifest } from '../updates/host/bundle.format.ts'
 
 /** Small updates for tests: the real format with dummy content. */
 export const KEYS = generateKeyPairSync('ed25519')

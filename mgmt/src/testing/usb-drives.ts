@@ -1,6 +1,6 @@
-import type { FoundUpdate, UsbPorts } from '../host/menu/usb.ports.ts'
-import type { UsbDrive } from '../host/menu/usb.rules.ts'
-import type { HostUpdate, InspectedUpdate } from '../host/updates/update.schema.ts'
+import type { FoundUpdate, UsbPorts } from '../menu/usb.ports.ts'
+import type { UsbDrive } from '../menu/usb.rules.ts'
+import type { HostUpdate, InspectedUpdate } from '../updates/host/update.schema.ts'
 
 /** USB drives for tests of the menu; `done` records all actions. */
 export const USB_DRIVE: UsbDrive = {

@@ -1,8 +1,8 @@
 import { join } from 'node:path'
+import { VmRestore } from '../backups/catalog/restore.schema.ts'
 import { createSimBackupEngine } from '../backups/engine/engine.driver.sim.ts'
 import type { RepositoryPort } from '../backups/repository.port.ts'
 import type { BackupRef } from '../vms/backup/backup.port.ts'
-import { VmRestore } from '../vms/backup/restore.schema.ts'
 import { BY, type TestVmsOptions, testVms } from './vms.ts'
 
 /** `testVms` with a simulated backup engine. Any text is the id of a target. */

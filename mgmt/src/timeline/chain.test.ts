@@ -24,7 +24,7 @@ const REQUEST = {
 const day = (number: number) => new Date(number * 86_400_000).toISOString()
 
 /** Users whose names begin with the same letter are in one project. */
-const holderNamed = (user: string) => ({ user, projectIds: [user.charAt(0)], isAdministrator: user === 'admin' })
+const consumerNamed = (user: string) => ({ user, projectIds: [user.charAt(0)], isAdministrator: user === 'admin' })
 
 /** A host that has recorded one request on each of the days 1 to 10. */
 function host() {
@@ -43,13 +43,13 @@ function host() {
     backlog,
     host: () => ref,
     nameOf: async () => 'web-1',
-    holderNamed,
+    consumerNamed,
     crowding: limits.crowding,
     recorded() {},
   }
   const recorder = createRecorder({ tasks, events, log }, parts)
   let today = 0
-  const audit = auditStore(db, () => today * 86_400_000, { holderNamed }, recorder.request)
+  const audit = auditStore(db, () => today * 86_400_000, { consumerNamed }, recorder.request)
   for (today = 1; today <= 10; today++) audit.record(REQUEST)
   const note = { kind: 'audit', status: 'succeeded', sentence: '', message: null, user: 'system', host: ref } as const
   const noteOf = (removed: Recorded['removed']): Recorded => ({

@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest'
 import { crowdingIn } from './crowding.rules.ts'
 
-const holderNamed = (user: string) => ({ user, projectIds: [user.charAt(0)], isAdministrator: user.endsWith('admin') })
+const consumerNamed = (user: string) => ({
+  user,
+  projectIds: [user.charAt(0)],
+  isAdministrator: user.endsWith('admin'),
+})
 
 it.each([
   [{ ana: 20, al: 10, admin: 40 }, []],
@@ -10,9 +14,9 @@ it.each([
 ])('of a chain with the records %j, %j have had their share', (counts, expected) => {
   const isFull = crowdingIn(
     Object.entries(counts).map(([name, count]) => ({ name, count })),
-    holderNamed,
+    consumerNamed,
     100,
   )
   const users = ['ana', 'al', 'zoe', 'admin', 'second-admin']
-  expect(users.filter(user => isFull(holderNamed(user)))).toEqual(expected)
+  expect(users.filter(user => isFull(consumerNamed(user)))).toEqual(expected)
 })

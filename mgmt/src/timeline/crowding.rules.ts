@@ -1,10 +1,10 @@
 import {
   ADMINISTRATORS,
   accountsOf,
+  type Consumer,
+  type ConsumerNamed,
   type Count,
   groupsOf,
-  type Holder,
-  type HolderNamed,
   hasShareLeft,
 } from '../core/shares/share.rules.ts'
 
@@ -12,16 +12,16 @@ import {
  * Who has had their share of a chain with `limit` records. Projects divide three quarters among them, and one
  * administrator can have half.
  */
-export function crowdingIn(counts: readonly Count[], holderNamed: HolderNamed, limit: number) {
+export function crowdingIn(counts: readonly Count[], consumerNamed: ConsumerNamed, limit: number) {
   const amounts = new Map<string, number>()
   let free = limit * 0.75
-  for (const { group, user, amount } of accountsOf(counts, holderNamed)) {
+  for (const { group, user, amount } of accountsOf(counts, consumerNamed)) {
     const key = group === ADMINISTRATORS ? `administrator ${user}` : group
     amounts.set(key, (amounts.get(key) ?? 0) + amount)
     if (group !== ADMINISTRATORS) free -= amount
   }
-  return (holder: Holder): boolean =>
-    holder.isAdministrator
-      ? (amounts.get(`administrator ${holder.user}`) ?? 0) >= limit / 2
-      : !hasShareLeft(amounts.get(groupsOf(holder)[0] ?? '') ?? 0, free)
+  return (consumer: Consumer): boolean =>
+    consumer.isAdministrator
+      ? (amounts.get(`administrator ${consumer.user}`) ?? 0) >= limit / 2
+      : !hasShareLeft(amounts.get(groupsOf(consumer)[0] ?? '') ?? 0, free)
 }

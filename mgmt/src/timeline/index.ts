@@ -28,7 +28,7 @@ const LAST_COPY_MS = 1_000
 /** A chore may be a task, which is listed each time. */
 const CHORE_RETRY_MS = 60_000
 
-export function timelineFeature({ core, hostDb, hostName: ownName, holderNamed }: FeatureContext, ports: Ports) {
+export function timelineFeature({ core, hostDb, hostName: ownName, consumerNamed }: FeatureContext, ports: Ports) {
   const { monitoring } = ports
   // The cluster is created together with this feature, so its port cannot be read yet.
   const peers: MemberPort = {
@@ -88,7 +88,7 @@ export function timelineFeature({ core, hostDb, hostName: ownName, holderNamed }
     backlog,
     host,
     nameOf,
-    holderNamed,
+    consumerNamed,
     crowding: limits.crowding,
     recorded,
   })

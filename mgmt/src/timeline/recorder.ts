@@ -2,7 +2,7 @@ import { setImmediate as breathe } from 'node:timers/promises'
 import type { AuditRecord } from '../auth/auth.schema.ts'
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { newId } from '../core/lib/id.ts'
-import type { Holder, HolderNamed } from '../core/shares/share.rules.ts'
+import type { Consumer, ConsumerNamed } from '../core/shares/share.rules.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { BacklogStore } from './backlog.store.ts'
@@ -21,7 +21,7 @@ interface Parts {
   backlog: BacklogStore
   host(): ResourceRef
   nameOf(kind: string, id: string): Promise<string | undefined>
-  holderNamed: HolderNamed
+  consumerNamed: ConsumerNamed
   crowding: RetentionStore['crowding']
   /** Called with the number of new records. */
   recorded(count: number): void
@@ -32,27 +32,27 @@ export function createRecorder(
   { tasks, events, log }: Pick<FeatureContext['core'], 'tasks' | 'events' | 'log'>,
   parts: Parts,
 ) {
-  const { chains, backlog, host, nameOf, holderNamed, crowding, recorded } = parts
+  const { chains, backlog, host, nameOf, consumerNamed, crowding, recorded } = parts
   const waiting = new Map<string, Task>()
   const begun = new Set<string>()
-  const shares = new Map<Stream, { appended: number; isFull?(holder: Holder): boolean }>()
+  const shares = new Map<Stream, { appended: number; isFull?(consumer: Consumer): boolean }>()
   let timer: NodeJS.Timeout | undefined
   let unsubscribe = () => {}
 
   /** The records of those who have had their share of a chain go to `bulk`. */
-  const withinShare = (stream: Stream, holder: Holder): Stream => {
+  const withinShare = (stream: Stream, consumer: Consumer): Stream => {
     const share = shares.get(stream) ?? { appended: 0 }
     shares.set(stream, share)
-    if (++share.appended % CHECK_EVERY === 0) share.isFull = crowding(stream, holderNamed)
-    return share.isFull?.(holder) ? 'bulk' : stream
+    if (++share.appended % CHECK_EVERY === 0) share.isFull = crowding(stream, consumerNamed)
+    return share.isFull?.(consumer) ? 'bulk' : stream
   }
   const streamOf = ({ who, outcome }: AuditRecord): Stream => {
     if (outcome === 'refused' || (outcome === 'failed' && who === 'anonymous')) return 'refusals'
-    return who === 'system' ? 'bulk' : withinShare('changes', holderNamed(who))
+    return who === 'system' ? 'bulk' : withinShare('changes', consumerNamed(who))
   }
   const streamOfTask = ({ requestor }: Task): Stream => {
-    const holder = holderNamed(requestor)
-    return holder.isAdministrator ? 'tasks' : withinShare('tasks', holder)
+    const consumer = consumerNamed(requestor)
+    return consumer.isAdministrator ? 'tasks' : withinShare('tasks', consumer)
   }
   const chain = (record: AuditRecord, details: RequestDetails, more: { sealedAt?: string } = {}) => {
     chains.append(streamOf(record), { ...entryOfRequest(newId(), record, details, host()), ...more })

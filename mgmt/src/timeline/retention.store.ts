@@ -1,4 +1,4 @@
-import type { Count, Holder, HolderNamed } from '../core/shares/share.rules.ts'
+import type { Consumer, ConsumerNamed, Count } from '../core/shares/share.rules.ts'
 import type { SqlDatabase } from '../core/store/database.ts'
 import type { ChainHead } from './chain.schema.ts'
 import { type Chain, type ChainStore, type Recorded, STREAMS, type Stream } from './chain.store.ts'
@@ -66,12 +66,12 @@ export function retentionStore(
     }),
 
     /** Who has had their share of one of this host's chains. */
-    crowding(stream: Stream, holderNamed: HolderNamed): (holder: Holder) => boolean {
+    crowding(stream: Stream, consumerNamed: ConsumerNamed): (consumer: Consumer) => boolean {
       // No share is full before the chain has a quarter of its length.
       const isLong = (chain: Chain) =>
         chain.hostId === hostId && chain.stream === stream && chain.seq >= streams[stream] / 4
       const counts = chains.all().flatMap(chain => (isLong(chain) && !chain.closed ? countsIn.all(chain.id) : []))
-      return crowdingIn(counts, holderNamed, streams[stream])
+      return crowdingIn(counts, consumerNamed, streams[stream])
     },
   }
 }

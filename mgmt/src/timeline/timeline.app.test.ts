@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Task } from '../core/tasks/task.schema.ts'
+import type { Vm } from '../model/vms/vm.schema.ts'
 import { type ApiClient, apiClient } from '../testing/api-client.ts'
 import { type TestHost, testCluster } from '../testing/cluster.ts'
-import type { Vm } from '../vms/vm.schema.ts'
 import { hashOf } from './chain.store.ts'
 import type { Timeline, TimelineEntry } from './timeline.schema.ts'
 

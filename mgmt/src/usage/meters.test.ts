@@ -5,7 +5,7 @@ import { OutcomeUnknownError, type Store } from '../core/store/store.ts'
 import { volumeKind } from '../storage/storage.kind.ts'
 import { type TestCore, testCore } from '../testing/core.ts'
 import type { RunningVm } from '../vms/vm.port.ts'
-import { openLedger } from './ledger.ts'
+import { openBooks } from './books.ts'
 import { createMeters } from './meters.ts'
 import { toCsv } from './usage.rules.ts'
 import { Prices } from './usage.schema.ts'
@@ -35,7 +35,7 @@ async function host(hostId: string, vms: RunningVm[] = [], store = core.store) {
   await meters.resume()
   return meters
 }
-const booked = async () => (await openLedger(core.store).read([])).get('2099-04')?.[0]?.quantities
+const booked = async () => (await openBooks(core.store).read([])).get('2099-04')?.[0]?.quantities
 
 it('follows a VM that grows and migrates', async () => {
   const [here, there]: [RunningVm[], RunningVm[]] = [[vm()], []]

@@ -1,7 +1,7 @@
 import type { Core } from '../core/api/ports.ts'
 import { allocations } from '../core/quotas/allocations.ts'
 import type { RunningVm } from '../vms/vm.port.ts'
-import { type Batch, openLedger } from './ledger.ts'
+import { type Batch, openBooks } from './books.ts'
 import type { Reading } from './usage.rules.ts'
 
 export const BOOKING_MS = 15 * 60_000
@@ -17,7 +17,7 @@ export function createMeters(
   running: () => RunningVm[],
   now = Date.now,
 ) {
-  const ledger = openLedger(store)
+  const books = openBooks(store)
   const startedAt = now()
   /** While nothing is allocated, the cursor stands still. */
   let emptyAt = 0
@@ -51,7 +51,7 @@ export function createMeters(
 
   const allocated = async (): Promise<Batch> => {
     const until = now()
-    const earliest = (await ledger.cursor(ALLOCATED)) === undefined ? startedAt : 0
+    const earliest = (await books.cursor(ALLOCATED)) === undefined ? startedAt : 0
     const readings = (await allocations(store, ['storageGiB', 'snapshots', 'addresses'])).flatMap(
       ({ projectId, createdAt, amounts }) => {
         const { storageGiB: storage = 0, snapshots = 0, addresses = 0 } = amounts
@@ -70,24 +70,24 @@ export function createMeters(
 
     /** Guests run on without the service. One whose record is newer than the last booking may have run on another host. */
     async resume(): Promise<void> {
-      const { revision = 0 } = (await ledger.cursor(hostId)) ?? {}
+      const { revision = 0 } = (await books.cursor(hostId)) ?? {}
       update(vm => (vm.revision < revision ? (vm.startedAt ?? now()) : now()))
     },
 
     /** After a failure, the readings are kept for the next call. */
     async bookCompute(): Promise<void> {
       const batch = compute()
-      await ledger.book(batch)
+      await books.book(batch)
       closed = closed.filter(({ to }) => to > batch.until)
     },
 
     /** Does nothing when another host has done it recently. */
     async bookAllocated(): Promise<void> {
-      const last = (await ledger.cursor(ALLOCATED))?.value.until ?? 0
-      if (Math.abs(now() - last) > 0.9 * BOOKING_MS) await ledger.book(await allocated())
+      const last = (await books.cursor(ALLOCATED))?.value.until ?? 0
+      if (Math.abs(now() - last) > 0.9 * BOOKING_MS) await books.book(await allocated())
     },
 
     /** Lacks only what the VMs of other hosts have used since their last booking. */
-    accounts: async () => await ledger.read([compute(), await allocated()]),
+    accounts: async () => await books.read([compute(), await allocated()]),
   }
 }

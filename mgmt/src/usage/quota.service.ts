@@ -1,4 +1,3 @@
-import { projectKind } from '../access/projects/project.kind.ts'
 import { notFound } from '../core/api/errors.ts'
 import type { Core } from '../core/api/ports.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
@@ -7,7 +6,8 @@ import { changedMeanwhile, transact } from '../core/kinds/transaction.ts'
 import { usedBy } from '../core/quotas/allocations.ts'
 import { quotaRecord, quotaRecordOf } from '../core/quotas/quota.kind.ts'
 import { type ProjectQuota, QuotaLimits } from '../core/quotas/quota.schema.ts'
-import { quotaGuardKey } from '../core/quotas/within-quota.ts'
+import { quotaSentinelKey } from '../core/quotas/within-quota.ts'
+import { projectKind } from '../model/projects/project.kind.ts'
 
 export type QuotaService = ReturnType<typeof createQuotaService>
 
@@ -38,7 +38,7 @@ export function createQuotaService({ store, events }: Pick<Core, 'store' | 'even
         await transact(store, [
           projects.unchanged(id, 0),
           quotas.deleting(id),
-          () => ({ operations: [{ op: 'delete', key: quotaGuardKey(id) }] }),
+          () => ({ operations: [{ op: 'delete', key: quotaSentinelKey(id) }] }),
         ])
       }
     },

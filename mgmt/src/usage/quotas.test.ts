@@ -2,12 +2,12 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { capacitiesOf } from '../cluster/placement/placement.ts'
 import { openKind } from '../core/kinds/kind-store.ts'
 import { transact } from '../core/kinds/transaction.ts'
+import { vmKind } from '../model/vms/vm.kind.ts'
 import { RouterCreate } from '../network/routers/request.schema.ts'
 import { routerKind } from '../network/routers/router.kind.ts'
 import { RouterConfig } from '../network/routers/router.schema.ts'
 import { volumeKind } from '../storage/storage.kind.ts'
 import { clusterWithPool } from '../testing/cluster-with-pool.ts'
-import { vmKind } from '../vms/vm.kind.ts'
 
 const GIB = 2 ** 30
 const ANY = { 'if-match': '*' }

@@ -8,13 +8,13 @@ const Account = z.strictObject({ id: Id, name: z.string(), quantities: Metered }
 export type Account = z.infer<typeof Account>
 
 /** By month. */
-export const ledgerRecord = defineRecord({
+export const monthRecord = defineRecord({
   key: 'usage/',
   schema: z.strictObject({ accounts: z.array(Account) }),
   scope: 'installation',
 })
 
-/** By meter: the time, in Unix milliseconds, up to which the ledger contains its readings. */
+/** By meter: the time, in Unix milliseconds, up to which the books contain its readings. */
 export const cursorRecord = defineRecord({
   key: 'usage-cursors/',
   schema: z.strictObject({ until: z.number() }),

@@ -1,5 +1,5 @@
 import { ifSaved, NEVER_SAVED, systemSetting } from '../core/api/system-setting.ts'
-import type { Holder } from '../core/shares/share.rules.ts'
+import type { Consumer } from '../core/shares/share.rules.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { viewerRoutes } from './console/viewer/viewer.routes.ts'
 import { createViewers } from './console/viewer/viewers.ts'
@@ -46,7 +46,8 @@ export function vmsFeature(
     isSuperseded: () => ports.cluster.isSuperseded(),
     siteGate: () => ports.recovery,
   })
-  const openScreen = (id: string, signal: AbortSignal, holder: Holder) => service.openConsole(id, 'vnc', signal, holder)
+  const openScreen = (id: string, signal: AbortSignal, consumer: Consumer) =>
+    service.openConsole(id, 'vnc', signal, consumer)
   // Several simulations run on one computer.
   const viewers = createViewers(openScreen, core.log, sim && 0, () => ports.certificate.trustedContext())
   const relations = createRelations(service.backups.context, service.snapshots, ports)

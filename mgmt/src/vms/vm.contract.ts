@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { newId } from '../core/lib/id.ts'
+import { DiskBus, NicModel } from '../model/vms/devices.schema.ts'
 import { CLOUD_INIT, testSpec } from '../testing/domain-spec.ts'
-import { DiskBus, NicModel } from './devices/devices.schema.ts'
 import { hardwareOf } from './domain-xml/spec.ts'
 import type { VmDriver, VmDriverEvent, VmSpec } from './vm.driver.ts'
 

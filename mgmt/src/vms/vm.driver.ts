@@ -1,15 +1,15 @@
 import type { Duplex } from 'node:stream'
 import type { Pace } from '../core/lib/pace.ts'
+import type { ClusterCpu } from '../model/hardware/cluster-cpu.rules.ts'
+import type { DiskLimits } from '../model/hardware/hardware.schema.ts'
+import type { DiskBus, NicModel } from '../model/vms/devices.schema.ts'
+import type { PowerState, VmAction, VmConfig } from '../model/vms/vm.schema.ts'
 import type { PortVlan } from '../network/vlan.rules.ts'
 import type { DiskFile } from '../storage/storage.port.ts'
 import type { BackupDriver } from './backup/driver/backup.driver.ts'
-import type { DiskBus, NicModel } from './devices/devices.schema.ts'
 import type { Hardware } from './domain-xml/spec.ts'
-import type { ClusterCpu } from './hardware/cluster-cpu.rules.ts'
-import type { DiskLimits } from './hardware/hardware.schema.ts'
 import type { Layout } from './layout/layout.schema.ts'
 import type { BootSource } from './power/boot-once.schema.ts'
-import type { PowerState, VmAction, VmConfig } from './vm.schema.ts'
 
 /** A VM resolved to what the hypervisor needs: paths and bridges instead of ids. */
 export interface VmSpec {

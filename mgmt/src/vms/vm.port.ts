@@ -2,7 +2,7 @@ import type { ResourceRef } from '../core/api/common.schema.ts'
 import type { Requestor } from '../core/api/ports.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
-import type { Charge } from '../host/memory/ledger.rules.ts'
+import type { Charge } from '../host/memory/budget.rules.ts'
 import type { KilledVm } from '../host/memory/memory.schema.ts'
 import type { DiskFile } from '../storage/storage.port.ts'
 import type { CopyTask } from '../storage/volumes/layer.port.ts'
@@ -47,7 +47,7 @@ export interface HostUsagePort {
  */
 export interface UsagePort extends StorageUsagePort, NetworkUsagePort, HostUsagePort {}
 
-/** What VMs contribute to the memory ledger of their host. */
+/** What VMs contribute to the memory budget of their host. */
 export interface MemoryUsagePort {
   chargesOn(hostId: string): Charge[]
   killedOn(hostId: string): KilledVm[]

@@ -1,15 +1,26 @@
 import { z } from 'zod'
 import { accepted } from '../core/api/accepted.ts'
-import { holderOf, listedFor } from '../core/api/access.ts'
+import { consumerOf, listedFor } from '../core/api/access.ts'
 import { DryRunQuery, Id, Metrics, MetricsQuery, TaskAccepted } from '../core/api/common.schema.ts'
 import type { Api, Routes } from '../core/api/http.ts'
 import { operationsOf } from '../core/api/operations.ts'
 import { fromOtherHosts } from '../core/api/other-hosts.ts'
 import { paginateAll } from '../core/api/page.ts'
 import { isDryRun } from '../core/http/dry-run.ts'
-import { UserData } from './cloud-init/cloud-init.schema.ts'
+import { UserData } from '../model/guest/cloud-init.schema.ts'
+import { NewNic, VmNicUpdate } from '../model/vms/device-config.schema.ts'
+import {
+  Vm,
+  VmAction,
+  VmClone,
+  type VmConfig,
+  VmCreate,
+  VmDeleteQuery,
+  VmList,
+  VmListQuery,
+  VmPreview,
+} from '../model/vms/vm.schema.ts'
 import { consoleRoutes } from './console/console.routes.ts'
-import { NewNic, VmNicUpdate } from './devices/device-config.schema.ts'
 import { virtioRoutes } from './devices/virtio.routes.ts'
 import { diskRoutes } from './devices/vm.disks.routes.ts'
 import { folderRoutes } from './folders/folder.routes.ts'
@@ -22,17 +33,6 @@ import { VmRelations } from './relations/relations.schema.ts'
 import type { RelationService } from './relations/relations.ts'
 import { scheduleRoutes } from './schedule/schedule.routes.ts'
 import { snapshotRoutes } from './snapshots/snapshot.routes.ts'
-import {
-  Vm,
-  VmAction,
-  VmClone,
-  type VmConfig,
-  VmCreate,
-  VmDeleteQuery,
-  VmList,
-  VmListQuery,
-  VmPreview,
-} from './vm.schema.ts'
 import type { VmService } from './vm.service.ts'
 
 const NicParams = z.strictObject({ id: Id, nicId: Id })
@@ -295,7 +295,7 @@ export function vmRoutes(service: VmService, relations: RelationService): Routes
       sites: 'open',
       members: 'resource',
       run: async ({ id, request, reply }) => {
-        const png = await service.screenshot(id, holderOf(request))
+        const png = await service.screenshot(id, consumerOf(request))
         return reply.type('image/png').send(png)
       },
     })

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { PowerState, type VmState } from '../model/vms/vm.schema.ts'
 import { VM_RULES, type VmVerb, whyNot } from './vm.rules.ts'
-import { PowerState, type VmState } from './vm.schema.ts'
 
 const state = (change: Partial<VmState>): { state: VmState } => ({
   state: {

@@ -1,4 +1,4 @@
-import type { PowerState, Vm, VmAction } from './vm.schema.ts'
+import type { PowerState, Vm, VmAction } from '../model/vms/vm.schema.ts'
 
 /** Everything that can be done to a VM and depends on its power state: actions and edits. */
 export type VmVerb =

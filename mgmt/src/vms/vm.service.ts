@@ -5,6 +5,7 @@ import type { MemberPort } from '../core/api/peers.ts'
 import type { Core, Requestor, Service } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
+import type { Vm, VmAction, VmClone, VmCreate, VmMoveDisks, VmPreview, VmUpdate } from '../model/vms/vm.schema.ts'
 import { createVmBackups, type VmBackups } from './backup/index.ts'
 import { cloneTo } from './clones/vm.clone-elsewhere.ts'
 import { frozenCopier } from './clones/vm.copy-frozen.ts'
@@ -66,7 +67,6 @@ import { createContext, type VmPorts } from './vm.context.ts'
 import type { VmDriver } from './vm.driver.ts'
 import { createObserver } from './vm.observer.ts'
 import type { GuestPort, ImportPort, MemoryUsagePort, MeteringPort, UsagePort } from './vm.port.ts'
-import type { PowerState, Vm, VmAction, VmClone, VmCreate, VmMoveDisks, VmPreview, VmUpdate } from './vm.schema.ts'
 import { type StoredVm, vmRecords } from './vm.store.ts'
 import { usageOf } from './vm.usage.ts'
 import { viewOfUnreachable } from './vm.view.ts'
@@ -95,7 +95,7 @@ export interface VmService
   /** This host's VMs as they are stored; `view` adds their state. Throws `unavailable` until they are read. */
   records(): StoredVm[]
   view(record: StoredVm): Vm
-  powerOf(record: StoredVm): PowerState
+  powerOf(record: StoredVm): Vm['state']['power']
   ofUnreachableHost(host: SilentHost): Vm[]
   get(id: string): VmWithRevision
   create(wanted: VmCreate, by: Requestor): Promise<{ task: Task; vmId: string }>

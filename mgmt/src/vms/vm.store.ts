@@ -2,8 +2,8 @@ import { ApiError, notFound } from '../core/api/errors.ts'
 import { type CachedRecords, cachedRecords } from '../core/kinds/cached-records.ts'
 import type { StoredRecord } from '../core/kinds/declarations.ts'
 import { openKind, type RecordKeeper } from '../core/kinds/kind-store.ts'
-import { vmKind } from './vm.kind.ts'
-import type { VmConfig } from './vm.schema.ts'
+import { vmKind } from '../model/vms/vm.kind.ts'
+import type { VmConfig } from '../model/vms/vm.schema.ts'
 
 export type StoredVm = StoredRecord<VmConfig>
 

@@ -1,10 +1,10 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError, notFound } from '../core/api/errors.ts'
+import type { PowerState } from '../model/vms/vm.schema.ts'
 import { refuseHeld, type VolumeHolders } from './context/volume-holders.ts'
 import type { SnapshotRecords } from './snapshots/snapshot.store.ts'
 import type { UsagePort } from './vm.port.ts'
 import { VM_RULES } from './vm.rules.ts'
-import type { PowerState } from './vm.schema.ts'
 import type { StoredVm, VmRecords } from './vm.store.ts'
 
 const ref = (vm: StoredVm): ResourceRef => ({ kind: 'vms', id: vm.id, name: vm.name })

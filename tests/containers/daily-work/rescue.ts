@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { ConsoleClient } from '../../lib/console.ts'
 import { confirmInBrowser } from '../../lib/flows.ts'
 import { GUESTS } from '../../lib/paths.ts'

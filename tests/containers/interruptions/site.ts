@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { Pool, Volume } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { Snapshot } from '../../../mgmt/src/vms/snapshots/snapshot.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { until } from '../../lib/wait.ts'
 import { BackupRequests } from '../../system/backup-requests.ts'
 import { HOST_NAME, StageContext } from '../../system/context.ts'

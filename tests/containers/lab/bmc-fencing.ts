@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { BmcTest } from '../../../mgmt/src/cluster/failover/bmc/bmc.schema.ts'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { type ProtectedVms, processOf } from '../../system/protected-vms.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { Alert } from '../../../mgmt/src/alerts/alert.schema.ts'
-import { FAILING_MS } from '../../../mgmt/src/alerts/failing-checks.ts'
+import type { Alert } from '../../../mgmt/src/model/alerts/alert.schema.ts'
+import { FAILING_MS } from '../../../mgmt/src/monitoring/alerts/failing-checks.ts'
 import { until } from '../../lib/wait.ts'
 import { administratorAt } from '../../system/administrator.ts'
 import { BRAVO, BUSY_MS, CHARLIE, soon } from '../../system/three-hosts.ts'

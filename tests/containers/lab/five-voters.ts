@@ -1,6 +1,6 @@
 import { afterAll, expect, it } from 'vitest'
 import { TIMES } from '../../../mgmt/src/cluster/failover/failover.rules.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { lqxVariables, Workstation } from '../../lib/workstation.ts'
 import { HOST_NAME } from '../../system/context.ts'
 import { guardStateOf } from '../../system/guard.ts'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { bondOf, portOf, uplinkBridgeOf } from '../../../mgmt/src/network/host-networks/devices.rules.ts'
 import type { Network } from '../../../mgmt/src/network/network.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { scraped } from '../../lib/scrape.ts'
 import { taskDone, taskEnd } from '../../lib/tasks.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Alert } from '../../../mgmt/src/alerts/alert.schema.ts'
+import type { Alert } from '../../../mgmt/src/model/alerts/alert.schema.ts'
 import { until } from '../../lib/wait.ts'
 import { BRAVO, soon } from '../../system/three-hosts.ts'
 import type { ContainerHosts } from './container-hosts.ts'

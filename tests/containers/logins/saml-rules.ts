@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { Alert } from '../../../mgmt/src/alerts/alert.schema.ts'
 import type { Session } from '../../../mgmt/src/auth/auth.schema.ts'
 import type { SamlStatus } from '../../../mgmt/src/auth/saml/saml.schema.ts'
+import type { Alert } from '../../../mgmt/src/model/alerts/alert.schema.ts'
 import { startSamlProvider } from '../../lib/identity/simplesamlphp.ts'
 import { until } from '../../lib/wait.ts'
 import { type StageContext, TASK_MS } from '../../system/context.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { ProjectQuota } from '../../../mgmt/src/core/quotas/quota.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { Visitor } from '../../lib/browser.ts'
 import { nameInWizard, navigate, pagesOfNavigation } from '../../lib/flows.ts'
 import { taskDone } from '../../lib/tasks.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { ResourcePool } from '../../../mgmt/src/vms/resource-pools/resource-pool.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { ResourcePool } from '../../../mgmt/src/model/resource-pools/resource-pool.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { until } from '../../lib/wait.ts'
 import type { StageContext } from '../../system/context.ts'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { HOST_NAME } from '../../system/context.ts'

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { expect } from 'vitest'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { Volume } from '../../../mgmt/src/storage/storage.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { until } from '../../lib/wait.ts'
 import type { StageContext } from '../../system/context.ts'
 import { countOn, keepsCounting, startCountingGuest } from '../../system/counting-guest.ts'

@@ -3,7 +3,7 @@ import type { PlacementRule } from '../../../mgmt/src/cluster/affinity/affinity.
 import type { Balancing, BalancingConfig } from '../../../mgmt/src/cluster/balancing/balancing.schema.ts'
 import { PLANNER_LIMITS } from '../../../mgmt/src/cluster/balancing/planner.ts'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'

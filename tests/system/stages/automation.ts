@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
-import type { Vm, VmPreview } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm, VmPreview } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { StageContext } from '../context.ts'
 
 /** What a declarative client does, against libvirt. No guest has to boot. */

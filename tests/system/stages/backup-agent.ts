@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest'
 import type { Backup } from '../../../mgmt/src/backups/catalog/backup.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import type { BackupRequests } from '../backup-requests.ts'
 import { agentResponds, runInGuest } from '../guest-agent.ts'

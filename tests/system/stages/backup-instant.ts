@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Backup } from '../../../mgmt/src/backups/catalog/backup.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { Volume } from '../../../mgmt/src/storage/storage.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { taskEnd } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { beforeAll, describe, expect, it } from 'vitest'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { until } from '../../lib/wait.ts'
 import type { BackupRequests } from '../backup-requests.ts'
 import { expectDisks, ModelledVm } from '../modelled-vm.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { createInBrowser } from '../../lib/flows.ts'
 import { GUEST_MS, type StageContext, TASK_MS } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'

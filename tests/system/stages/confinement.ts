@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { StageContext } from '../context.ts'
 import { denialsOn, isProvoked } from '../denials.ts'
 import { guestConsole } from '../guest-console.ts'

@@ -1,6 +1,6 @@
 import { expect } from 'vitest'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { Volume } from '../../../mgmt/src/storage/storage.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { until } from '../../lib/wait.ts'
 import { BackupRequests } from '../backup-requests.ts'
 import type { StageContext } from '../context.ts'

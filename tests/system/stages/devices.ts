@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { taskDone, taskEnd } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { GUEST_MS, type StageContext, TASK_MS } from '../context.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { addresses6Of } from '../../../mgmt/src/network/overlay/ipv6/ipv6.rules.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { controlsOf } from '../../lib/controls.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { uploadImage } from '../../lib/upload.ts'

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { Lease } from '../../../mgmt/src/network/network.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { saveArtifact } from '../../lib/artifacts.ts'
 import {
   actInBrowser,

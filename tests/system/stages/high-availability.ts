@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TIMES } from '../../../mgmt/src/cluster/failover/failover.rules.ts'
 import type { ClusterMap, FailurePreview } from '../../../mgmt/src/cluster/map/map.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { until } from '../../lib/wait.ts'
 import { HOST_NAME } from '../context.ts'
 import { GUARD, guardStateOf, HANG_GUARD, ISOLATE, leaseAgeOf, mainPidOf, RECONNECT } from '../guard.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { Pool, Volume } from '../../../mgmt/src/storage/storage.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { GUEST_MS, type StageContext, TASK_MS } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'

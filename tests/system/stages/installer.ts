@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { Lease } from '../../../mgmt/src/network/network.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { saveArtifact } from '../../lib/artifacts.ts'
 import { ConsoleClient } from '../../lib/console.ts'
 import { GUESTS } from '../../lib/paths.ts'

@@ -1,7 +1,7 @@
 import { connect as http2 } from 'node:http2'
 import { describe, expect, it } from 'vitest'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { stateInList } from '../../lib/flows.ts'
 import { chooseDarkTheme, createViewerTokenInBrowser, revokeTokenInBrowser } from '../../lib/settings-flows.ts'
 import { taskDone } from '../../lib/tasks.ts'

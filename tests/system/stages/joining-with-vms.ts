@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { JoinCode, JoinPlan } from '../../../mgmt/src/cluster/cluster.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { ApiClient } from '../../lib/api.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { uploadImage } from '../../lib/upload.ts'

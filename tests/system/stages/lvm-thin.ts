@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from 'vitest'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { SnapshotList } from '../../../mgmt/src/vms/snapshots/snapshot.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import type { ConsoleClient } from '../../lib/console.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'

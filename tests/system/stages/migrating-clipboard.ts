@@ -1,7 +1,7 @@
 import { expect, it, onTestFailed } from 'vitest'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { openBrowser, Visitor } from '../../lib/browser.ts'
 import { screenInBrowser } from '../../lib/flows.ts'
 import { GUESTS } from '../../lib/paths.ts'

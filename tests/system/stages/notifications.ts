@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest'
-import type { NotificationChannel } from '../../../mgmt/src/notifications/channel.schema.ts'
+import type { NotificationChannel } from '../../../mgmt/src/model/alerts/channel.schema.ts'
 import {
   mailReceiver,
   receiverCertificate,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'

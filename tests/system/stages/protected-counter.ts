@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
 import type { Replication } from '../../../mgmt/src/disaster-recovery/replication/replication.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { SnapshotList } from '../../../mgmt/src/vms/snapshots/snapshot.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { until } from '../../lib/wait.ts'
 import { BackupRequests } from '../backup-requests.ts'
 import { HOST_NAME, type StageContext } from '../context.ts'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { MonthlyUsage } from '../../../mgmt/src/usage/usage.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'

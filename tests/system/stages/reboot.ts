@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { GUEST_MS, HOST_NAME, PASSWORD, type StageContext } from '../context.ts'
 import { guestConsole } from '../guest-console.ts'
 import { rebooted, requestReboot } from '../host-reboot.ts'

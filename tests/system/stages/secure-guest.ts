@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, it } from 'vitest'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { ConsoleClient } from '../../lib/console.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import type { StageContext } from '../context.ts'

@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { Network } from '../../../mgmt/src/network/network.schema.ts'
 import type { NetworkAdapter } from '../../../mgmt/src/network/security/adapter.schema.ts'
 import type {
@@ -9,7 +10,6 @@ import type {
 } from '../../../mgmt/src/network/security/security-group.schema.ts'
 import type { NetworkTrace } from '../../../mgmt/src/network/security/trace.schema.ts'
 import type { SnapshotList } from '../../../mgmt/src/vms/snapshots/snapshot.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'

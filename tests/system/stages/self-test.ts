@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
-import type { HostSelfTest, SelfTestReport } from '../../../mgmt/src/host/self-test/self-test.schema.ts'
+import type { HostSelfTest, SelfTestReport } from '../../../mgmt/src/self-test/self-test.schema.ts'
 import { until } from '../../lib/wait.ts'
 import type { StageContext } from '../context.ts'
 

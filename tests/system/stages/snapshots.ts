@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { SnapshotList } from '../../../mgmt/src/vms/snapshots/snapshot.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import type { ConsoleClient } from '../../lib/console.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { type StageContext, TASK_MS } from '../context.ts'

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Inventory } from '../../../mgmt/src/host/hardware/inventory.schema.ts'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
-import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { until } from '../../lib/wait.ts'
 import { GUEST_MS, type StageContext } from '../context.ts'

@@ -1,7 +1,7 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { useLocation } from '@tanstack/react-router'
 import { type ComponentType, type ReactNode, useEffect, useMemo, useRef, useState } from 'react'
-import { runsVms } from '../../../mgmt/src/cluster/roles/role.rules.ts'
+import { runsVms } from '../../../mgmt/src/model/members/role.rules.ts'
 import { useProjects } from '../api/access-queries.ts'
 import { useSession, whyDenied } from '../api/can.ts'
 import { list } from '../api/list-queries.ts'

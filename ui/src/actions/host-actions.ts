@@ -1,6 +1,6 @@
 import { Boxes, Cable, Download, Power, RotateCcw, ScrollText, Wrench } from 'lucide-react'
 import type { Host } from '../../../mgmt/api-types.ts'
-import { runsVms } from '../../../mgmt/src/cluster/roles/role.rules.ts'
+import { runsVms } from '../../../mgmt/src/model/members/role.rules.ts'
 import { paths } from '../util/paths.ts'
 import type { Action, Catalog } from './action.ts'
 

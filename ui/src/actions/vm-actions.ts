@@ -25,8 +25,8 @@ import {
   Trash2,
 } from 'lucide-react'
 import type { Vm, VmUpdate } from '../../../mgmt/api-types.ts'
+import type { VmAction } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { VM_RULES, type VmVerb, whyNot } from '../../../mgmt/src/vms/vm.rules.ts'
-import type { VmAction } from '../../../mgmt/src/vms/vm.schema.ts'
 import { askAboutMemory, demandOf } from '../pages/vms/memory-question.ts'
 import { whyNotMove } from '../pages/vms/move/move-plan.ts'
 import { whyNoSnapshot } from '../pages/vms/snapshots/snapshot-draft.ts'

@@ -1,6 +1,6 @@
 import type { Project } from '../../../mgmt/api-types.ts'
-import { isAvailableIn } from '../../../mgmt/src/access/projects/sharing.rules.ts'
 import { projectIdOf } from '../../../mgmt/src/core/api/project-id.ts'
+import { isAvailableIn } from '../../../mgmt/src/model/projects/sharing.rules.ts'
 import { createStore } from '../stores/create-store.ts'
 
 /** The project in the top bar, if any. Lists show its resources, and forms create new ones in it. */

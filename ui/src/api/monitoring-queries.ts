@@ -1,5 +1,5 @@
 import { keepPreviousData, queryOptions } from '@tanstack/react-query'
-import type { MetricName } from '../../../mgmt/src/insights/metrics.rules.ts'
+import type { MetricName } from '../../../mgmt/src/monitoring/insights/metrics.rules.ts'
 import { read, readItems } from './query.ts'
 
 /** These are averages of a minute. */

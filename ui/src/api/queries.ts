@@ -1,7 +1,7 @@
 import { infiniteQueryOptions, keepPreviousData, queryOptions } from '@tanstack/react-query'
 import type { Session, TaskStatus } from '../../../mgmt/api-types.ts'
 import type { LogFilter } from '../../../mgmt/src/host/logs/log.schema.ts'
-import { LIMITS } from '../../../mgmt/src/vms/hardware/limits.rules.ts'
+import { LIMITS } from '../../../mgmt/src/model/hardware/limits.rules.ts'
 import { api, setCsrfToken } from './client.ts'
 import { clusterQuery, firstPage, list } from './list-queries.ts'
 import { isOpenChange } from './pending-change.ts'

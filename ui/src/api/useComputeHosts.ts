@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import type { Cluster, Host } from '../../../mgmt/api-types.ts'
-import { runsVms, standInOf } from '../../../mgmt/src/cluster/roles/role.rules.ts'
+import { runsVms, standInOf } from '../../../mgmt/src/model/members/role.rules.ts'
 import { queries } from './queries.ts'
 
 const withoutWitnesses = (hosts: readonly Host[]) => hosts.filter(({ state }) => runsVms(state))

@@ -10,7 +10,7 @@ const UI = '/*'
 const isForCustomers = ({ routeOptions: { url, config } }: FastifyRequest): boolean =>
   url === UI || config.permission === 'self' || config.members !== undefined || config.customerPort === true
 
-/** Opens the customer port with the application, and hides all other routes there. It precedes the guard. */
+/** Opens the customer port with the application, and hides all other routes there. It precedes authentication. */
 export function serveCustomerPort(app: FastifyInstance, service: CustomerPortService, customers: Customers): void {
   const { usedPorts } = service
   const isOnCustomerPort = ({ raw }: FastifyRequest) => {

@@ -12,7 +12,7 @@ import { GRANTABLE } from './roles.rules.ts'
 
 export type EffectiveService = ReturnType<typeof createEffectiveService>
 
-/** Who can do what, and why. It asks the same rights as the guard does. */
+/** Who can do what, and why. It asks the same rights as the access check does. */
 export function createEffectiveService(
   policy: Policy,
   inventory: Inventory,

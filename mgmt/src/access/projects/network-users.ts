@@ -1,7 +1,7 @@
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { snapshotKind } from '../../vms/snapshots/snapshot.kind.ts'
-import { vmKind } from '../../vms/vm.kind.ts'
 
 /** Each VM with its networks, including those that reverting to a snapshot would connect it to. */
 export async function networkUsers(store: Store) {

@@ -1,7 +1,7 @@
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
-import { Project, ProjectCreate, ProjectTransfer, ProjectUpdate } from './project.schema.ts'
+import { Project, ProjectCreate, ProjectTransfer, ProjectUpdate } from '../../model/projects/project.schema.ts'
 import type { ProjectService } from './project.service.ts'
 import type { TransferService } from './transfer.service.ts'
 

@@ -3,10 +3,10 @@ import { invalidField } from '../../core/api/invalid-field.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { projectIdOf } from '../../core/api/project-id.ts'
 import { asStored, createResourceService } from '../../core/kinds/resource.service.ts'
+import { projectKind } from '../../model/projects/project.kind.ts'
 import { burstProblem } from '../../vms/hardware/hardware.rules.ts'
 import type { Inventory } from '../inventory.ts'
 import { networkUsers } from './network-users.ts'
-import { projectKind } from './project.kind.ts'
 
 export type ProjectService = ReturnType<typeof createProjectService>
 

@@ -3,13 +3,13 @@ import { DEFAULT_PROJECT_ID, type InProject, projectIdOf } from '../../core/api/
 import type { Resource } from '../../core/kinds/declarations.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
+import type { ProjectConfig } from '../../model/projects/project.schema.ts'
+import { isAvailableIn } from '../../model/projects/sharing.rules.ts'
+import { resourcePoolKind } from '../../model/resource-pools/resource-pool.kind.ts'
+import { pathTo } from '../../model/resource-pools/tree.rules.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { volumeKind } from '../../storage/storage.kind.ts'
-import { resourcePoolKind } from '../../vms/resource-pools/resource-pool.kind.ts'
-import { pathTo } from '../../vms/resource-pools/tree.rules.ts'
-import type { VmConfig } from '../../vms/vm.schema.ts'
-import type { HeldResources } from '../guard/context.ts'
-import type { ProjectConfig } from './project.schema.ts'
-import { isAvailableIn } from './sharing.rules.ts'
+import type { HeldResources } from '../checks/context.ts'
 
 /**
  * What would keep one project dependent on another after a transfer. Any project may depend on the default project, as

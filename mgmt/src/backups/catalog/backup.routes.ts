@@ -6,7 +6,6 @@ import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
 import { paginate } from '../../core/api/page.ts'
 import { isDryRun } from '../../core/http/dry-run.ts'
-import { VmRestore, VmRestorePreview } from '../../vms/backup/restore.schema.ts'
 import { nearTarget } from '../targets/target.routes.ts'
 import type { TargetService } from '../targets/target.service.ts'
 import {
@@ -20,6 +19,7 @@ import {
   VmBackUp,
 } from './backup.schema.ts'
 import type { BackupService } from './backup.service.ts'
+import { VmRestore, VmRestorePreview } from './restore.schema.ts'
 
 export const BACKUP_PATH = '/backup-targets/:id/backups/:backupId'
 export const refOf = ({ id, backupId }: { id: string; backupId: string }) => ({ targetId: id, backupId })

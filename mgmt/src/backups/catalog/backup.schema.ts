@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { Id, ListQuery, listOf, shownProject, Timestamp } from '../../core/api/common.schema.ts'
 import { refersTo } from '../../core/api/field-marks.ts'
 import { clockFields } from '../../core/lib/schedule.schema.ts'
-import { BackedUpVm } from '../../vms/backup/restore.schema.ts'
+import { BackedUpVm } from './restore.schema.ts'
 
 export const BackupId = z
   .string()

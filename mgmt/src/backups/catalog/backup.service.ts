@@ -2,7 +2,6 @@ import { invalidField } from '../../core/api/invalid-field.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { checkLoss } from '../../core/loss/check-loss.ts'
 import type { BackupRef, VmBackupRequest } from '../../vms/backup/backup.port.ts'
-import type { VmRestore } from '../../vms/backup/restore.schema.ts'
 import type { BackupContext } from '../backup.context.ts'
 import type { StoredTarget } from '../backup.kind.ts'
 import { failure } from '../engine/failure.rules.ts'
@@ -14,6 +13,7 @@ import type { Backup, VmBackUp } from './backup.schema.ts'
 import type { Catalog } from './catalog.ts'
 import { coverageOf } from './coverage.rules.ts'
 import { thisInstallation } from './lineage.ts'
+import type { VmRestore } from './restore.schema.ts'
 
 const DESCRIBE_MS = 120_000
 

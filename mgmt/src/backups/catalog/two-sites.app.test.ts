@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { actionOn, type BackupSite, backupSite, PASSPHRASE } from '../../testing/backups/site.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
 
 /** Two installations that write to one repository. The tests build on each other. */
 

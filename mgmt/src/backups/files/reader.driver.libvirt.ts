@@ -9,7 +9,7 @@ import { listNames, makeDirectory, measure, readText, removeTree } from '../../s
 import { Virsh } from '../../system/libvirt/virsh.ts'
 import { hasKvm } from '../../system/machine/sys.ts'
 import { runOutside } from '../../system/systemd/run-outside.ts'
-import { READER_MIB, readerFiles, readerXml } from '../../vms/domain-xml/file-reader.rules.ts'
+import { READER_MIB, readerFiles, readerXml } from './file-reader.rules.ts'
 import { MAX_DOWNLOADS, type Reader, type ReaderDriver, type ReaderSource } from './reader.driver.ts'
 import { parseEntries, parseFileSystems } from './reader.parse.ts'
 import { ReaderPort } from './reader-port.ts'

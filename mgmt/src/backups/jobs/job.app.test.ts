@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { actionOn, type BackupSite, backupSite } from '../../testing/backups/site.ts'
 import { mailReceiver, SIGNING_SECRET, webReceiver } from '../../testing/receivers.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
 import { failure } from '../engine/failure.rules.ts'
 
 const JOB = '/backup-jobs/all'

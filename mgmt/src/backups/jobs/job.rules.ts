@@ -1,5 +1,5 @@
 import { dueAround } from '../../core/lib/schedule.rules.ts'
-import type { FolderNode } from '../../vms/folders/folder.rules.ts'
+import type { FolderNode } from '../../model/folders/folder.rules.ts'
 import type { Attempt, StoredJob } from '../backup.kind.ts'
 import type { BackupJob } from './job.schema.ts'
 import { type Selectable, selectVms, whyIncomplete } from './selection.rules.ts'

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { Schedule } from '../../core/lib/schedule.schema.ts'
-import { TagsInput } from '../../vms/vm.schema.ts'
+import { TagsInput } from '../../model/vms/vm.schema.ts'
 import { BackupName } from '../targets/target.schema.ts'
 import { DEFAULT_RETRIES } from './retry.rules.ts'
 

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { actionOn, type BackupSite, backupSite } from '../../testing/backups/site.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
 import type { BackupEngine } from '../engine/engine.driver.ts'
 import { failure } from '../engine/failure.rules.ts'
 

@@ -1,4 +1,4 @@
-import type { Report } from '../../notifications/report.port.ts'
+import type { Report } from '../../monitoring/notifications/report.port.ts'
 
 export interface Outcome {
   vmName: string

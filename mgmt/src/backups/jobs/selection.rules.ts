@@ -1,4 +1,4 @@
-import { type FolderNode, withDescendants } from '../../vms/folders/folder.rules.ts'
+import { type FolderNode, withDescendants } from '../../model/folders/folder.rules.ts'
 import type { BackupJobConfig } from './job.schema.ts'
 
 export type Selection = Pick<BackupJobConfig, 'allVms' | 'vmIds' | 'tags' | 'folderIds' | 'excludedVmIds'>

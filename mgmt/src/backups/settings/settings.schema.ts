@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { RestoreChoice, RestoreSecret } from '../../core/restore/restore.schema.ts'
-import { ChannelConfig } from '../../notifications/channel.schema.ts'
+import { ChannelConfig } from '../../model/alerts/channel.schema.ts'
 import { BackupId } from '../catalog/backup.schema.ts'
 
 export const BackedUpSettings = z.strictObject({

@@ -1,5 +1,5 @@
-import { diskName } from '../../vms/backup/disk-name.rules.ts'
 import type { Backup } from '../catalog/backup.schema.ts'
+import { diskName } from '../catalog/disk-name.rules.ts'
 import type { Replacement } from '../engine/engine.driver.ts'
 import { expiredOn, type Job, newestFirst } from '../jobs/retention.rules.ts'
 

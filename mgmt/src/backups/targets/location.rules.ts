@@ -1,9 +1,8 @@
+import { POOL_DIRECTORY } from '../../storage/pools/directory.rules.ts'
 import type { BackupLocation } from './target.schema.ts'
 
 /** Addresses of backup targets. Pure, and shared with the UI. */
 
-/** The directory of the repository in a pool. */
-export const POOL_DIRECTORY = 'backups'
 export const USB_DIRECTORY = 'limiquantix-backups'
 
 /** The origin of an S3 server, with HTTPS unless another scheme is given. Undefined for anything more or less. */

@@ -1,5 +1,5 @@
-import type { Disk } from '../../host/disks/disk.rules.ts'
-import { simDisk } from '../../host/disks/sim-disk.rules.ts'
+import { simDisk } from '../../host/hardware/sim-disk.rules.ts'
+import type { Disk } from '../../storage/disks/disk.rules.ts'
 import type { DriveDriver } from './drive.driver.ts'
 
 /** Its user plugs an ejected drive in again. */

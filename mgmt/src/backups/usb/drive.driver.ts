@@ -1,4 +1,4 @@
-import type { Disk } from '../../host/disks/disk.rules.ts'
+import type { Disk } from '../../storage/disks/disk.rules.ts'
 
 /** The USB drives of this host. One for backups is a single file system, and is named by the id of that. */
 export interface DriveDriver {

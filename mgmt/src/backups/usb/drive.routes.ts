@@ -1,6 +1,6 @@
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
-import { DiskParams, WipeDisk } from '../../host/disks/disk.schema.ts'
+import { DiskParams, WipeDisk } from '../../storage/disks/disk.schema.ts'
 import { nearTarget } from '../targets/target.routes.ts'
 import type { TargetService } from '../targets/target.service.ts'
 import { BackupDrive, BackupDriveParams, UsbDiskList } from './drive.schema.ts'

@@ -1,5 +1,6 @@
+import { RuleName } from '../../core/api/common.schema.ts'
 import { defineKind } from '../../core/kinds/declarations.ts'
-import { PlacementRuleConfig, RuleName } from './affinity.schema.ts'
+import { PlacementRuleConfig } from './affinity.schema.ts'
 
 export const affinityRuleKind = defineKind({
   name: 'placement-rules',

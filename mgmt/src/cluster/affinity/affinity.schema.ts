@@ -1,17 +1,9 @@
 import { z } from 'zod'
-import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
-import { LIMITS } from '../../vms/hardware/limits.rules.ts'
-import { TagsInput } from '../../vms/vm.schema.ts'
+import { Id, Name, RuleName, Timestamp } from '../../core/api/common.schema.ts'
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
+import { TagsInput } from '../../model/vms/vm.schema.ts'
 
 export const RULE_LIMITS = { rules: 200, vms: 200, hosts: 64 } as const
-
-/** Like that of a folder, it may contain spaces: no tool uses it. */
-export const RuleName = z
-  .string()
-  .trim()
-  .min(1)
-  .max(80)
-  .regex(/^\P{C}+$/u, 'use letters, digits, spaces and punctuation')
 
 export const PlacementRuleType = z.enum(['apart', 'together', 'hosts'])
 export type PlacementRuleType = z.infer<typeof PlacementRuleType>

@@ -1,6 +1,6 @@
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
-import { vmKind } from '../../vms/vm.kind.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import type { LocatedVm } from './affinity.rules.ts'
 
 const OFF = ['off', 'crashed', 'unknown']

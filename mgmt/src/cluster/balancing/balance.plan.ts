@@ -1,4 +1,4 @@
-import { type Charge, charged, fits, type MemoryAccount, spareMiB } from '../../host/memory/ledger.rules.ts'
+import { type Charge, charged, fits, type MemoryAccount, spareMiB } from '../../host/memory/budget.rules.ts'
 import { concerns, type LocatedVm, type Rule } from '../affinity/affinity.rules.ts'
 import type { BalancingThreshold } from './balancing.schema.ts'
 import { type Violations, violationsOf } from './violations.rules.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Host } from '../../host/overview/host.schema.ts'
+import type { VmState } from '../../model/vms/vm.schema.ts'
 import { runningVm } from '../../testing/many-hosts.ts'
-import type { VmState } from '../../vms/vm.schema.ts'
 import { planMoves } from './balance.plan.ts'
 import { createLoadAverages } from './load-averages.ts'
 

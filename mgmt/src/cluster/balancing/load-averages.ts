@@ -1,6 +1,6 @@
+import { chargeOfVm } from '../../host/memory/charge.rules.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
-import { chargeOfVm } from '../placement/charge.rules.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { capacitiesOf } from '../placement/placement.ts'
 import type { LoadedHost, LoadedVm } from './balance.plan.ts'
 

@@ -5,8 +5,8 @@ import type { Core, Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { askPeer, runOnPeer } from '../../core/tasks/run-on-peer.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import type { VmMovePort } from '../../vms/migration/migration.port.ts'
-import { vmKind } from '../../vms/vm.kind.ts'
 import type { Recommendation } from './balancing.schema.ts'
 
 /** A host that takes longer does not take part in this plan. */

@@ -1,7 +1,7 @@
 import { digestOf } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
-import { FailoverSettings, FailoverState } from './failover.schema.ts'
+import { FailoverSettings, FailoverState } from '../../model/members/failover.schema.ts'
 import type { FailoverService } from './failover.service.ts'
 
 const revisionOf = ({ enabled, lostStorage }: FailoverSettings) => digestOf([enabled, lostStorage])

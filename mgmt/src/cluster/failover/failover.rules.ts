@@ -2,7 +2,7 @@
  * The timing of self-fencing and failover. All times are milliseconds of a monotonic clock that includes time in
  * suspend. Clocks of two hosts are never compared. Pure.
  */
-import type { Lease } from './failover.schema.ts'
+import type { Lease } from '../../model/members/failover.schema.ts'
 
 export interface Times {
   /** Interval at which the guard and the service check their deadlines. */

@@ -1,8 +1,8 @@
 import { type FollowOptions, openRecords, openSingleton } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
-import { failoverSettingsRecord, leaseRecord } from './failover.kind.ts'
-import type { FailoverSettings, Lease } from './failover.schema.ts'
+import { failoverSettingsRecord, leaseRecord } from '../../model/members/failover.kind.ts'
+import type { FailoverSettings, Lease } from '../../model/members/failover.schema.ts'
 
 const DISABLED: FailoverSettings = { enabled: false }
 

@@ -1,12 +1,12 @@
 import type { Core } from '../../core/api/ports.ts'
-import type { Revised } from '../../core/kinds/record-store.ts'
+import { openSingleton, type Revised } from '../../core/kinds/record-store.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
+import type { Lease } from '../../model/members/failover.schema.ts'
+import { planRecord } from '../../updates/rolling/rolling.kind.ts'
+import { hostGoingDown } from '../../updates/rolling/rolling.rules.ts'
 import type { Cluster } from '../cluster.schema.ts'
 import { memberStore } from '../membership/member.store.ts'
-import { hostGoingDown } from '../rolling/rolling.rules.ts'
-import { planStore } from '../rolling/rolling.store.ts'
 import { losesQuorum } from './failover.rules.ts'
-import type { Lease } from './failover.schema.ts'
 import type { FailoverStore } from './failover.store.ts'
 
 const POLL_MS = 100
@@ -41,12 +41,12 @@ export function createPlannedDowntime(
 ): PlannedDowntime {
   const { core, store } = options
   const members = memberStore(core.store)
-  const plans = planStore(core.store)
+  const plans = openSingleton(core.store, planRecord)
 
   /** The other hosts that are going down, or are down, as planned. */
   const plannedIds = async (): Promise<string[]> => {
     const announced = (await store.leases()).flatMap(({ lease }) => (lease.shuttingDown ? [lease.hostId] : []))
-    const plan = (await plans.get())?.plan
+    const plan = (await plans.get())?.value
     const all = [...announced, plan && hostGoingDown(plan)]
     return all.filter((id): id is string => id !== undefined && id !== core.hostId)
   }

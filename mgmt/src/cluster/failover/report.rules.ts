@@ -1,8 +1,8 @@
+import type { FailoverState, Lease } from '../../model/members/failover.schema.ts'
 import type { ClusterMember } from '../cluster.schema.ts'
 import type { StoredBmc } from './bmc/bmc.schema.ts'
 import { BMC_DELAY_MS, isUsable } from './bmc/power-fencing.rules.ts'
 import { type Times, takeOverDelayOf } from './failover.rules.ts'
-import type { FailoverState, Lease } from './failover.schema.ts'
 
 type Member = Pick<ClusterMember, 'id' | 'name' | 'status' | 'voter'>
 type Bmc = Pick<StoredBmc, 'id' | 'problem'>

@@ -8,13 +8,12 @@ import {
   type RawRecord,
   scopeOf,
 } from '../../core/kinds/scope.rules.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { isSameName } from '../../network/host-networks/host-network.rules.ts'
 import { hostNetworkObstacles } from '../../network/host-networks/joining.rules.ts'
 import { networkKind } from '../../network/network.kind.ts'
 import { routerKind } from '../../network/routers/router.kind.ts'
 import { isSameVlans } from '../../network/vlan.rules.ts'
-import { siteKind } from '../../sites/site.kind.ts'
-import { vmKind } from '../../vms/vm.kind.ts'
 import type { JoinInventory } from './join.schema.ts'
 import { planSelections, type Selections } from './selections.rules.ts'
 import { planTwins } from './twins.rules.ts'
@@ -134,7 +133,7 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
 
   obstacles.push(...hostNetworkObstacles(own, inventory.hostNetworks))
   // What this host has granted must not extend to the cluster.
-  for (const site of host.records.filter(({ kind }) => kind === siteKind.name))
+  for (const site of host.records.filter(({ kind }) => kind === 'sites'))
     obstacles.push(`${host.name} is paired with the site "${nameOf(site)}". Remove that site first.`)
 
   const macs = new Map(Object.entries(inventory.macs))

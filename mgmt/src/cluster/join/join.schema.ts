@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { HostName } from '../../auth/auth.schema.ts'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
-import { HostRole } from '../roles/role.schema.ts'
+import { HostRole } from '../../model/members/role.schema.ts'
 
 /** Messages between hosts while one joins the cluster of the other. Their versions may differ. */
 

@@ -1,14 +1,13 @@
-import { alertRuleKind } from '../../alerts/custom/alert-rule.kind.ts'
 import { jobKind } from '../../backups/backup.kind.ts'
 import { selectVms } from '../../backups/jobs/selection.rules.ts'
 import { DEFAULT_PROJECT_ID, type InProject, isSameProject } from '../../core/api/project-id.ts'
 import type { Kind } from '../../core/kinds/declarations.ts'
 import { configOf, headerOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
+import { vmScheduleKind } from '../../model/schedules/vm-schedule.kind.ts'
+import { VmScheduleConfig } from '../../model/schedules/vm-schedule.schema.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { isMandatoryFor } from '../../network/security/membership.rules.ts'
 import { securityGroupKind } from '../../network/security/security-group.kind.ts'
-import { vmScheduleKind } from '../../vms/schedule/vm-schedule.kind.ts'
-import { VmScheduleConfig } from '../../vms/schedule/vm-schedule.schema.ts'
-import { vmKind } from '../../vms/vm.kind.ts'
 import type { JoinInventory } from './join.schema.ts'
 
 /**
@@ -84,7 +83,7 @@ export function planSelections(
   for (const record of brought) {
     pin(vmScheduleKind, record)
     pin(jobKind, record)
-    if (record.kind === alertRuleKind.name)
+    if (record.kind === 'alert-rules')
       plan.changes.push(`The alert rule "${nameOf(record)}" is removed. The rules of the cluster apply.`)
     const { mandatory } = read(securityGroupKind, record) ?? {}
     const project = record.value as InProject

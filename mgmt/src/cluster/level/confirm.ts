@@ -5,7 +5,7 @@ import type { Core } from '../../core/api/ports.ts'
 import { remedyFor } from '../../core/level/level.rules.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
-import type { UpdatePort } from '../../host/updates/update.port.ts'
+import type { UpdatePort } from '../../updates/host/update.port.ts'
 import type { Levels } from './levels.ts'
 
 const RISE_MS = 15_000

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { PowerState } from '../../vms/vm.schema.ts'
+import type { PowerState } from '../../model/vms/vm.schema.ts'
 import { judgeFailure, type Situation } from './failure.rules.ts'
 
 const member = (id: string, isUp = true) => ({ id, voter: true, status: isUp ? 'online' : 'unreachable' }) as const

@@ -1,6 +1,6 @@
-import type { Vm } from '../../vms/vm.schema.ts'
+import type { Lease } from '../../model/members/failover.schema.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import type { ClusterMember } from '../cluster.schema.ts'
-import type { Lease } from '../failover/failover.schema.ts'
 import { spareVotes } from '../failover/report.rules.ts'
 import type { AffectedVm } from './map.schema.ts'
 

@@ -1,5 +1,5 @@
 import type { Host } from '../../host/overview/host.schema.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import type { ClusterMap, MapVm } from './map.schema.ts'
 
 const distinct = (ids: readonly string[]) => [...new Set(ids)]

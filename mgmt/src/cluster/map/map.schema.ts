@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 import { Maintenance } from '../../host/overview/host.schema.ts'
-import { PowerState } from '../../vms/vm.schema.ts'
+import { PowerState } from '../../model/vms/vm.schema.ts'
 
 export const MapVm = z.strictObject({
   id: Id,

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { HostDisks } from '../../host/disks/disk.schema.ts'
+import { HostDisks } from '../../storage/disks/disk.schema.ts'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simulated-hosts.ts'
 
 const SOON = { timeout: 120_000, interval: 100 }

@@ -3,7 +3,7 @@ import { keyOf } from '../../core/kinds/keys.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import type { Store } from '../../core/store/store.ts'
-import { type Member, MemberRecord, memberRecord } from './member.kind.ts'
+import { type Member, MemberRecord, memberRecord } from '../../model/members/member.kind.ts'
 
 export { type Member, MemberRecord }
 

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
 import { openRecords, type Revised } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
-import { memberRecord } from './member.kind.ts'
+import { memberRecord } from '../../model/members/member.kind.ts'
 import type { Member, MemberRecord } from './member.store.ts'
 
 /** The hosts of the cluster according to their records, in memory. */

@@ -6,10 +6,10 @@ import { openRecords } from '../../core/kinds/record-store.ts'
 import { pathOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
+import { memberRecord } from '../../model/members/member.kind.ts'
 import { commitInBatches } from '../records/batches.ts'
 import { heirOf, inheritedFrom, isWitnessRecord, recordsOfHost } from '../records/shared-records.ts'
 import { leftInSharedPools } from '../records/shared-volumes.ts'
-import { memberRecord } from './member.kind.ts'
 import { memberKey } from './member.store.ts'
 
 /** How often others may change what is removed. */

@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, it } from 'vitest'
 import { paginate } from '../../core/api/page.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { testWorkers } from '../../testing/core.ts'
 import { manyHosts } from '../../testing/many-hosts.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
 import { followOthers } from './others.ts'
 
 const [HOSTS, VMS, ROUNDS] = [64, 2_500, 100]

@@ -35,7 +35,7 @@ export interface Forwarding {
 const needsProof = (url: string) => /^\/api\/v1\/changes\/[^/]+\/actions\/confirm$/.test(url)
 
 /**
- * Forwards each request to the host that it concerns. This hook runs after the guard and before everything else: the
+ * Forwards each request to the host that it concerns. This hook runs after authentication and before everything else: the
  * body is not read, and the owner stores the records for `Idempotency-Key` and the audit log.
  */
 export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): void {

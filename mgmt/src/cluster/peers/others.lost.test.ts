@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { testWorkers } from '../../testing/core.ts'
-import { vmKind } from '../../vms/vm.kind.ts'
 import { createContacts } from './contacts.ts'
 import { followOthers } from './others.ts'
 

@@ -1,5 +1,5 @@
 import { formatSize } from '../../core/lib/size.ts'
-import { charged, freeMiB } from '../../host/memory/ledger.rules.ts'
+import { charged, freeMiB } from '../../host/memory/budget.rules.ts'
 import type { FailoverCapacity } from './failover-capacity.schema.ts'
 import { type HostCapacity, type Needs, whyNotOn } from './placement.rules.ts'
 

@@ -1,5 +1,5 @@
 import type { Store } from '../../core/store/store.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { type Candidate, concerns, judgeHost, type LocatedVm, type Verdict } from '../affinity/affinity.rules.ts'
 import { currentRules } from '../affinity/affinity.store.ts'
 import { locatedVms } from '../affinity/located-vms.ts'

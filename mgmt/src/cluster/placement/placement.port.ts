@@ -1,8 +1,8 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
+import type { CpuLayout } from '../../model/hardware/cpu-layout.rules.ts'
+import type { Vm, VmConfig } from '../../model/vms/vm.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
-import type { CpuLayout } from '../../vms/hardware/cpu-layout.rules.ts'
-import type { Vm, VmConfig } from '../../vms/vm.schema.ts'
 import type { HostCapacity } from './placement.rules.ts'
 
 /** A VM to be migrated. */

@@ -1,6 +1,6 @@
-import { type Charge, charged, fits, freeMiB, type MemoryAccount, spareMiB } from '../../host/memory/ledger.rules.ts'
-import { type CpuLayout, whyCannotPin } from '../../vms/hardware/cpu-layout.rules.ts'
-import { whyCpuUnsuitable } from '../../vms/hardware/cpu-level.rules.ts'
+import { type Charge, charged, fits, freeMiB, type MemoryAccount, spareMiB } from '../../host/memory/budget.rules.ts'
+import { type CpuLayout, whyCannotPin } from '../../model/hardware/cpu-layout.rules.ts'
+import { whyCpuUnsuitable } from '../../model/hardware/cpu-level.rules.ts'
 
 /** The requirements of a new VM. */
 export interface Needs extends Charge {

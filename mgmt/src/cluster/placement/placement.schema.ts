@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
-import { HardwareOptions } from '../../vms/hardware/hardware.schema.ts'
+import { HardwareOptions } from '../../model/hardware/hardware.schema.ts'
 
 const list = (what: string) =>
   z

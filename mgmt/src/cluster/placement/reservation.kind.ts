@@ -27,7 +27,7 @@ export const reservationRecord = defineRecord({
 })
 
 /** Written with each reservation, so that of two hosts that decide on the same state, only one succeeds. */
-export const reservationGuard = defineRecord({
+export const reservationSentinel = defineRecord({
   key: 'settings/migration-queue',
   schema: z.strictObject({ lastId: Id }),
   scope: 'cluster',

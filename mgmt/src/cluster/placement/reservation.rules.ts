@@ -1,5 +1,5 @@
-import { charged } from '../../host/memory/ledger.rules.ts'
-import { chargeOfPlanned, type ListedVm } from './charge.rules.ts'
+import { charged } from '../../host/memory/budget.rules.ts'
+import { chargeOfPlanned, type ListedVm } from '../../host/memory/charge.rules.ts'
 import type { HostStatus, IncomingVm } from './placement.port.ts'
 import type { HostCapacity } from './placement.rules.ts'
 import type { Reservation } from './reservation.kind.ts'

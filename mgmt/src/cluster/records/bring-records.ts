@@ -5,7 +5,7 @@ import { deletesOf, keyOfRecord, putsOf, readShared } from '../../core/kinds/raw
 import { openSingleton } from '../../core/kinds/record-store.ts'
 import type { RawRecord } from '../../core/kinds/scope.rules.ts'
 import type { Entry, Operation, Store } from '../../core/store/store.ts'
-import { conflictRecord, leftoverRecord } from '../../vms/failover/failover.kind.ts'
+import { conflictRecord, leftoverRecord } from '../failover/vm-failover.kind.ts'
 import { recordPlan } from '../join/join.plan.ts'
 import { forcedQuorumRecord } from '../membership/forced-quorum.kind.ts'
 import { commitInBatches } from './batches.ts'

@@ -3,7 +3,7 @@ import { openRecords } from '../../core/kinds/record-store.ts'
 import { pathOf } from '../../core/kinds/scope.rules.ts'
 import type { Store } from '../../core/store/store.ts'
 import { disputedFileRecord } from '../../storage/disputed.kind.ts'
-import { disputedRecord, leftoverRecord, powerRecord } from '../../vms/failover/failover.kind.ts'
+import { disputedRecord, leftoverRecord, powerRecord } from '../failover/vm-failover.kind.ts'
 import { leftInSharedPools } from './shared-volumes.ts'
 import { isVm, partsOf } from './vm-parts.rules.ts'
 

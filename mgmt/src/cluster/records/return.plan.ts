@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { leaderOf, pathOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
 import { tryParseStored } from '../../core/lib/parse-stored.ts'
-import { deletedRecord, leftoverRecord, powerRecord } from '../../vms/failover/failover.kind.ts'
+import { deletedRecord, leftoverRecord, powerRecord } from '../failover/vm-failover.kind.ts'
 import type { Branch } from './branch.rules.ts'
 import { isForAll, isSharedPool, ownerOf, withFollowers, withOwner } from './shared-records.ts'
 import { connectedGroups, isVm, partsOf, poolIdOf, withoutVolumes } from './vm-parts.rules.ts'

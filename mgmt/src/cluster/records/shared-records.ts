@@ -12,13 +12,13 @@ import {
 } from '../../core/kinds/scope.rules.ts'
 import { tryParseStored } from '../../core/lib/parse-stored.ts'
 import type { Entry } from '../../core/store/store.ts'
+import { memberRecord } from '../../model/members/member.kind.ts'
 import { hostNetworkInventory } from '../../network/host-networks/joining.rules.ts'
 import { poolKind } from '../../storage/storage.kind.ts'
 import { bridgedOf, knownKey, macsOf } from '../join/join.plan.ts'
 import type { JoinInventory } from '../join/join.schema.ts'
 import { schedulesIn } from '../join/selections.rules.ts'
 import { resourcesOf } from '../join/twins.rules.ts'
-import { memberRecord } from '../membership/member.kind.ts'
 
 /** Which records belong to which host, as their declarations say. */
 

@@ -2,10 +2,10 @@ import { notFound } from '../../core/api/errors.ts'
 import { digestOf } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
+import { ClusterMemberUpdate } from '../../model/members/role.schema.ts'
 import type { ClusterPort } from '../cluster.port.ts'
 import { type Cluster, ClusterMember } from '../cluster.schema.ts'
 import type { RoleService } from '../membership/role.service.ts'
-import { ClusterMemberUpdate } from './role.schema.ts'
 
 /** Of what users set in a cluster and its members. */
 export const clusterRevision = ({ name, members }: Pick<Cluster, 'name' | 'members'>): string =>

@@ -1,7 +1,7 @@
 import { configOf, headerOf, kindOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { networkKind } from '../../network/network.kind.ts'
 import { imageKind, poolKind, volumeKind } from '../../storage/storage.kind.ts'
-import { vmKind } from '../../vms/vm.kind.ts'
 import { isForAll } from '../records/shared-records.ts'
 
 /** Names in a message. */

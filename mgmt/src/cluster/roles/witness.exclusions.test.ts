@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { ClusterIscsi, HostIscsi } from '../../host/iscsi/iscsi.schema.ts'
+import type { ClusterIscsi, HostIscsi } from '../../storage/iscsi/iscsi.schema.ts'
 import { type TestHost, testCluster } from '../../testing/cluster.ts'
 import { type MemberRecord, memberStore } from '../membership/member.store.ts'
 

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import type { Alert } from '../../alerts/alert.schema.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
+import type { Alert } from '../../model/alerts/alert.schema.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import type { Network } from '../../network/network.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simulated-hosts.ts'
 import type { VmMoveOptions } from '../../vms/migration/migration.schema.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
 import type { JoinPlan } from '../cluster.schema.ts'
 
 const SOON = { timeout: 120_000, interval: 100 }

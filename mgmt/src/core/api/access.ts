@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import type { ApiEvent } from '../events/event.schema.ts'
-import { asOwnGroup, type Holder } from '../shares/share.rules.ts'
+import { asOwnGroup, type Consumer } from '../shares/share.rules.ts'
 import type { ApiError } from './errors.ts'
 import type { Principal } from './http.ts'
 import { may, type Permission } from './permissions.ts'
@@ -21,7 +21,7 @@ export const ACCESS_CHECK_MS = 1_000
  */
 export type MemberScope = 'resource' | 'visible' | 'container' | 'new' | 'task' | 'export' | 'backup' | 'any'
 
-/** The collections for which `access/guard/shown.ts` says what a member sees. */
+/** The collections for which `access/checks/shown.ts` says what a member sees. */
 export type Shown =
   | 'alerts'
   | 'backups'
@@ -46,7 +46,7 @@ export interface CallerAccess {
   has(permission: Permission): boolean
   /** The caller relies on a grant on a project, a folder or a VM. */
   isMember(): boolean
-  holder(): Holder
+  consumer(): Consumer
   /** Which items of this route's list the caller may see; undefined for all. */
   listFilter(): ((item: object) => boolean) | undefined
   /** The resources on which the caller has the route's permission; undefined for all. */
@@ -83,9 +83,9 @@ export const requestorOf = ({ principal, access }: Pick<FastifyRequest, 'princip
 })
 
 /** Whose share of a limit a request uses. */
-export function holderOf({ principal, access }: Pick<FastifyRequest, 'principal' | 'access'>): Holder {
+export function consumerOf({ principal, access }: Pick<FastifyRequest, 'principal' | 'access'>): Consumer {
   const isAdministrator = principal?.role === 'administrator'
-  return access?.holder() ?? { ...asOwnGroup(principal?.id ?? ''), isAdministrator }
+  return access?.consumer() ?? { ...asOwnGroup(principal?.id ?? ''), isAdministrator }
 }
 
 /** The filter of every list that members of projects can request. It also applies `?projectId`. */

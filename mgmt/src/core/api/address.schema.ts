@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { isUnicast, normalAddress, writtenSubnet } from '../lib/address.rules.ts'
 import { parseEndpoint, parseHostOn } from '../lib/endpoint.ts'
 import { parseMac } from '../lib/mac.ts'
 
@@ -63,3 +64,25 @@ export const Fingerprint = z
       .replace(/(..)(?=.)/g, '$1:'),
   )
   .regex(/^[0-9A-F]{2}(:[0-9A-F]{2}){31}$/, 'enter a SHA-256 fingerprint, which has 64 hexadecimal digits')
+
+export const Cidr4 = z.cidrv4()
+
+/** Users copy addresses from a guest together with their prefix length. */
+const normalised = (text: string) => writtenSubnet(text) ?? normalAddress(text.replace(/\/\d{1,3}\s*$/, '')) ?? text
+
+const isAddress = (text: string) => normalAddress(text) === text && isUnicast(text)
+
+export const AdapterAddress = z
+  .string()
+  .max(64)
+  .overwrite(normalised)
+  .refine(isAddress, 'enter an address such as 10.0.0.5 or 2001:db8::5')
+
+export const DeclaredAddress = z
+  .string()
+  .max(64)
+  .overwrite(normalised)
+  .refine(
+    text => isAddress(writtenSubnet(text)?.replace(/\/.*/, '') ?? text),
+    'enter an address such as 10.0.0.5 or 2001:db8::5, or a subnet such as 10.244.1.0/24',
+  )

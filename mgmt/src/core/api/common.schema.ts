@@ -17,6 +17,14 @@ export const Name = z
   .max(63)
   .regex(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 'use letters, digits, ".", "-" and "_", starting with a letter or digit')
 
+/** The name of a rule or a channel may contain spaces: no tool uses it. */
+export const RuleName = z
+  .string()
+  .trim()
+  .min(1)
+  .max(80)
+  .regex(/^\P{C}+$/u, 'use letters, digits, spaces and punctuation')
+
 /** Free text, shown but never interpreted. */
 export const Description = z.string().max(2000)
 
@@ -84,3 +92,12 @@ export const MetricsQuery = z.strictObject({
   seconds: open(z.coerce.number().int().min(60).max(31_622_400).default(600)),
   end: open(z.coerce.number().min(0).max(1e11).optional()).meta({ description: 'Unix seconds; by default now' }),
 })
+
+/** Seconds in which a pending change has to be confirmed. */
+export const ConfirmWithin = z
+  .number()
+  .int()
+  .min(30)
+  .max(600)
+  .default(120)
+  .meta({ description: 'seconds after which the change is reverted unless it was confirmed' })

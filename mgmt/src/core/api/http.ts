@@ -70,7 +70,7 @@ declare module 'fastify' {
     hostOf?(request: FastifyRequest, body?: unknown): Promise<string | undefined>
   }
   interface FastifyRequest {
-    /** Set by the auth guard on every non-public route. */
+    /** Set by authentication on every non-public route. */
     principal?: Principal
     /** False once the caller's session or token has ended; long-lived streams check it regularly. */
     stillAllowed: () => boolean

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { holderOf } from '../api/access.ts'
+import { consumerOf } from '../api/access.ts'
 import { ApiError } from '../api/errors.ts'
 import type { Routes } from '../api/http.ts'
 import { operationsOf } from '../api/operations.ts'
@@ -58,7 +58,7 @@ export const eventRoutes =
       run: ({ headers, request, reply }) => {
         const caller = request.principal?.id
         const own = [...open.values()].filter(each => each === caller).length
-        const releaseShare = own < maxPerCaller ? shares.take(holderOf(request)) : undefined
+        const releaseShare = own < maxPerCaller ? shares.take(consumerOf(request)) : undefined
         if (releaseShare === undefined) {
           throw new ApiError('unavailable', 'Too many event streams are open. Close some, then try again.')
         }

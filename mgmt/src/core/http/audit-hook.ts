@@ -109,7 +109,7 @@ export function auditRequests<Details>(
   }
 
   app.decorateRequest('callerAddress', '')
-  // Before the guard, because refused requests are recorded too.
+  // Before authentication, because refused requests are recorded too.
   app.addHook('onRequest', (request, _reply, done) => {
     if (request.method !== 'GET' || request.headers.upgrade !== undefined || request.routeOptions.config.audit) {
       request.callerAddress = request.clientAddress

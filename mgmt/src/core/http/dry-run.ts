@@ -18,7 +18,7 @@ export function isDryRun({ query }: Pick<FastifyRequest, 'query'>): boolean {
  * Refuses a dry run that would be carried out: most routes ignore unknown parameters. To be
  * registered before forwarding.
  */
-export function guardDryRuns(app: FastifyInstance): void {
+export function checkDryRuns(app: FastifyInstance): void {
   app.addHook('onRequest', (request, _reply, done) => {
     if (request.method === 'GET' || request.method === 'HEAD' || request.is404 || !isDryRun(request)) return done()
     if (!request.routeOptions.config.dryRun)

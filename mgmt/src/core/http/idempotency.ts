@@ -6,7 +6,7 @@ import type {
   preHandlerAsyncHookHandler,
   RouteOptions,
 } from 'fastify'
-import { holderOf } from '../api/access.ts'
+import { consumerOf } from '../api/access.ts'
 import { ApiError } from '../api/errors.ts'
 import { createShares, type Release } from '../shares/shares.ts'
 import type { SqlDatabase } from '../store/database.ts'
@@ -124,7 +124,7 @@ export function registerIdempotency(
       forget(key)
     }
     forget(key)
-    slots.set(key, shares.add(holderOf(request), { evict, weight: Math.ceil((body.length + 1) / UNIT_BYTES) }))
+    slots.set(key, shares.add(consumerOf(request), { evict, weight: Math.ceil((body.length + 1) / UNIT_BYTES) }))
   }
 
   app.addHook('onRoute', route => {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { type ApiClient, apiClient } from '../../testing/api-client.ts'
 import { type TestHost, testCluster } from '../../testing/cluster.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
 
 let cluster: Awaited<ReturnType<typeof testCluster>>
 let alpha: TestHost

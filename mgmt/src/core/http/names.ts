@@ -80,15 +80,15 @@ function unresolved(noun: string, name: string, ids: readonly string[], place: P
 
 /**
  * Accepts a name wherever a request has an id, and replaces it, so that routes only see ids. A UUID is always an id. To
- * be registered after the guard and before forwarding.
+ * be registered after authentication and before forwarding.
  */
 export function resolveNames(app: FastifyInstance, lookupOf: (collection: string) => NameLookup): void {
   const resolve = async (request: FastifyRequest, place: Place, root: unknown, path: Path) => {
     const key = path.at(-1) ?? ''
-    const holder = path.slice(0, -1).reduce((value, each) => (value as Values | undefined)?.[each], root) as
+    const parent = path.slice(0, -1).reduce((value, each) => (value as Values | undefined)?.[each], root) as
       | Values
       | undefined
-    const name = holder?.[key]
+    const name = parent?.[key]
     const { url = '' } = request.routeOptions
     // A field such as `hostId` says what it refers to, whatever list it is in.
     const fields = String(key).endsWith('Id') ? [key, ...path] : path
@@ -96,13 +96,13 @@ export function resolveNames(app: FastifyInstance, lookupOf: (collection: string
       place === 'params'
         ? collectionOfParameter(url, String(key))
         : fields.map(each => collectionOfField(String(each), url)).find(Boolean)
-    if (holder === undefined || typeof name !== 'string' || collection === undefined) return
+    if (parent === undefined || typeof name !== 'string' || collection === undefined) return
     const lookup = lookupOf(collection)
     if (!lookup.name.safeParse(name).success) return
     const ids = await lookup.ids(name, request, root)
     const [id] = ids
     if (id === undefined || ids.length > 1) throw unresolved(lookup.noun, name, ids, place, path)
-    holder[key] = id
+    parent[key] = id
     rewriteUrl(request, place, String(key), id)
   }
   const resolveAll = async (request: FastifyRequest, place: Place, value: unknown) => {

@@ -37,7 +37,7 @@ describe('the route table', () => {
   })
   afterAll(() => t.close())
 
-  /** Status of a request with an empty body: what matters is whether the guard lets it through. */
+  /** Status of a request with an empty body: what matters is whether authentication lets it through. */
   const status = async ({ method, url }: Operation, headers: object) => {
     const payload = method === 'GET' || method === 'DELETE' ? undefined : {}
     return (await t.send(method, url, headers, payload)).statusCode
@@ -110,10 +110,10 @@ describe('the route table', () => {
   })
 
   it('the service does not start if a route declares no permission or no audit action', async () => {
-    const { guardRoutes } = await import('./auth-guard.ts')
+    const { authenticateRequests } = await import('./authentication.ts')
     const { default: Fastify } = await import('fastify')
     const app = Fastify()
-    guardRoutes(app, { identify: () => undefined, setupDone: async () => true, allowedOrigins: [] })
+    authenticateRequests(app, { identify: () => undefined, setupDone: async () => true, allowedOrigins: [] })
     expect(() => app.get('/open', () => '')).toThrow('declares no permission')
     expect(() => app.post('/change', { config: { permission: 'vms:write' } }, () => '')).toThrow(
       'declares no audit action',

@@ -1,5 +1,5 @@
 /**
- * A URL without slashes at the end of its path. Requests are rewritten before they are routed, so the guard, the audit
+ * A URL without slashes at the end of its path. Requests are rewritten before they are routed, so authentication, the audit
  * log and forwarding see one spelling of each route.
  */
 export function withoutTrailingSlash(url: string): string {

@@ -34,4 +34,4 @@ export const nameKey = (kind: string, name: string, projectId?: string): string 
  * reference to one of its resources, also writes this key, and whatever relies on having seen all of them requires it to
  * be unchanged.
  */
-export const guardKey = (what: 'names' | 'references' | 'quotas', kind: string): string => `${NAMES}.${what}/${kind}`
+export const sentinelKey = (what: 'names' | 'references' | 'quotas', kind: string): string => `${NAMES}.${what}/${kind}`

@@ -192,7 +192,7 @@ export function openKind<C, S extends Scope>(
     )
   }
 
-  /** Changes of unowned resources share a guard: in parallel, most of their attempts would fail. */
+  /** Changes of unowned resources share a sentinel: in parallel, most of their attempts would fail. */
   const inTurn = inTurns()
   const commit = (step: Step): Promise<number | undefined> => {
     if (kind.isOwned) return transact(store, [step])

@@ -1,7 +1,7 @@
 import { ApiError } from '../api/errors.ts'
 import type { Store } from '../store/store.ts'
 import type { Collection, Kind, Resource } from './declarations.ts'
-import { guardKey, nameKey } from './keys.ts'
+import { nameKey, sentinelKey } from './keys.ts'
 import { readKind } from './kind-reader.ts'
 import { kindsNamed } from './registry.ts'
 import { hasNameKeys, namespaceOf } from './scope.rules.ts'
@@ -34,9 +34,9 @@ export async function claimName<C>(
   const { indexed = [], scanned = [] } = Object.groupBy(kindsNamed(kind.name), each =>
     hasNameKeys(each) ? 'indexed' : 'scanned',
   )
-  const [key, guard] = [nameKey(kind.name, next.name, next.projectId), guardKey('names', kind.name)]
+  const [key, sentinel] = [nameKey(kind.name, next.name, next.projectId), sentinelKey('names', kind.name)]
   // Before the records, so that a name that is added in between fails the commit.
-  const reads = scanned.length > 0 ? [await asItIs(store, guard)] : []
+  const reads = scanned.length > 0 ? [await asItIs(store, sentinel)] : []
   for (const other of scanned) {
     const all = await readKind(store, other).list()
     if (all.some(each => each.id !== next.id && qualifiedName(other, each) === wanted)) throw nameTaken(kind, next.name)
@@ -50,7 +50,7 @@ export async function claimName<C>(
   return {
     reads,
     operations: [
-      ...(scanned.length > 0 ? [{ op: 'put', key: guard, value: {} } as const] : []),
+      ...(scanned.length > 0 ? [{ op: 'put', key: sentinel, value: {} } as const] : []),
       ...((before && releaseName(kind, before).operations) ?? []),
       ...(hasNameKeys(kind) ? [{ op: 'put', key, value: next.id } as const] : []),
     ],

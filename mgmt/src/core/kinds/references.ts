@@ -1,15 +1,15 @@
 import { ApiError } from '../api/errors.ts'
 import type { Store } from '../store/store.ts'
 import type { Kind, Referrer, Resource } from './declarations.ts'
-import { guardKey, keyOf } from './keys.ts'
+import { keyOf, sentinelKey } from './keys.ts'
 import { readKind } from './kind-reader.ts'
 import { allKinds, collectionNamed, kindsNamed } from './registry.ts'
 import { asItIs, joinWrites, type Write } from './transaction.ts'
 
 /**
  * A reference and the deletion of its target exclude each other, also on different hosts. The commit that adds a
- * reference requires its target to be unchanged, and writes the guard of the target's kind; the commit that deletes
- * requires that guard to be unchanged.
+ * reference requires its target to be unchanged, and writes the sentinel of the target's kind; the commit that deletes
+ * requires that sentinel to be unchanged.
  */
 
 const nounOf = (collection: string) => collectionNamed(collection)?.noun ?? collection
@@ -29,7 +29,7 @@ export async function referTo(store: Store, to: string, id: string, field: strin
   if (target === undefined)
     throw new ApiError('invalid_request', `There is no ${nounOf(to)} with the id ${id}.`, { details: { field } })
   return {
-    operations: [{ op: 'put', key: guardKey('references', to), value: {} }],
+    operations: [{ op: 'put', key: sentinelKey('references', to), value: {} }],
     reads: [{ key: target.key, revision: target.revision }],
   }
 }
@@ -84,7 +84,7 @@ export async function requireUnused(store: Store, kind: Kind, { id, name }: Reso
   })
   if (referrers.length === 0) return {}
   // Before the records, so that a reference that is added in between fails the commit.
-  const guard = await asItIs(store, guardKey('references', kind.name))
+  const sentinel = await asItIs(store, sentinelKey('references', kind.name))
   const users: Referrer[] = []
   for (const { other, fields } of referrers) {
     for (const each of await readKind(store, other).list())
@@ -92,5 +92,5 @@ export async function requireUnused(store: Store, kind: Kind, { id, name }: Reso
         users.push({ kind: other.name, id: each.id, name: each.name })
   }
   if (users.length > 0) throw kind.inUse?.(name, users) ?? inUse(name, users)
-  return { reads: [guard] }
+  return { reads: [sentinel] }
 }

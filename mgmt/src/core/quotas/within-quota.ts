@@ -1,5 +1,5 @@
 import { type InProject, projectIdOf } from '../api/project-id.ts'
-import { guardKey, keyOf } from '../kinds/keys.ts'
+import { keyOf, sentinelKey } from '../kinds/keys.ts'
 import type { Write } from '../kinds/transaction.ts'
 import { parseStored } from '../lib/parse-stored.ts'
 import type { Store } from '../store/store.ts'
@@ -8,7 +8,7 @@ import { quotaRecordOf } from './quota.kind.ts'
 import { QUOTA_ITEMS, quotaExceeded } from './quota.rules.ts'
 import { type Amounts, QuotaLimits } from './quota.schema.ts'
 
-export const quotaGuardKey = (projectId: string): string => guardKey('quotas', projectId)
+export const quotaSentinelKey = (projectId: string): string => sentinelKey('quotas', projectId)
 
 async function withinQuota(store: Store, projectId: string, wanted: Amounts): Promise<Write> {
   if (Object.values(wanted).every(amount => amount <= 0)) return {}
@@ -22,8 +22,8 @@ async function withinQuota(store: Store, projectId: string, wanted: Amounts): Pr
   })
   if (claims.length === 0) return { reads: [quota] }
   // Before the resources, so that one that is added in between fails the commit.
-  const guard = quotaGuardKey(projectId)
-  const revision = (await store.get(guard))?.revision ?? 0
+  const sentinel = quotaSentinelKey(projectId)
+  const revision = (await store.get(sentinel))?.revision ?? 0
   const used = await usedBy(
     store,
     projectId,
@@ -32,14 +32,14 @@ async function withinQuota(store: Store, projectId: string, wanted: Amounts): Pr
   const exceeded = claims.find(({ item, limit, requested }) => used[item] + requested > limit)
   if (exceeded !== undefined) throw quotaExceeded({ ...exceeded, used: used[exceeded.item] })
   return {
-    operations: [{ op: 'put', key: guard, value: {} }],
-    reads: [quota, { key: guard, revision }],
+    operations: [{ op: 'put', key: sentinel, value: {} }],
+    reads: [quota, { key: sentinel, revision }],
     isContended: true,
   }
 }
 
 /**
- * The parts of a commit that keep projects within their quotas. Each such commit writes the guard of its project and
+ * The parts of a commit that keep projects within their quotas. Each such commit writes the sentinel of its project and
  * requires it to be unchanged, so of two hosts that have counted the same resources, one has to count again.
  */
 export const withinQuotas = (store: Store, added: readonly Allocation[]): Promise<Write[]> =>

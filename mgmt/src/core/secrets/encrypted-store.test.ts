@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { sharedPasswordRecord as record } from '../../host/iscsi/iscsi.kind.ts'
+import { sharedPasswordRecord as record } from '../../storage/iscsi/iscsi.kind.ts'
 import { keyOf } from '../kinds/keys.ts'
 import { openRecords } from '../kinds/record-store.ts'
 import { openSqliteStore, type SqliteStore } from '../store/sqlite.ts'

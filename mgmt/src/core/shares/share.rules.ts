@@ -3,7 +3,7 @@ import { DEFAULT_PROJECT_ID, type InProject, isSameProject, projectIdOf } from '
 
 /** Who is charged for the use of something limited, and who has to give way when it runs out (ADR 122). */
 
-export interface Holder {
+export interface Consumer {
   /** Personal tokens count as their user. Any other token is a user of its own. */
   readonly user: string
   /** The projects in which the user has grants. */
@@ -12,10 +12,10 @@ export interface Holder {
 }
 
 /** The service itself. */
-export const SYSTEM: Holder = { user: 'system', projectIds: [], isAdministrator: true }
+export const SYSTEM: Consumer = { user: 'system', projectIds: [], isAdministrator: true }
 
 /** For work that is charged to a resource instead of a caller. The default project is that of the administrators. */
-export function ownerOf(resource: InProject): Holder {
+export function ownerOf(resource: InProject): Consumer {
   const projectId = projectIdOf(resource)
   return projectId === DEFAULT_PROJECT_ID
     ? SYSTEM
@@ -25,7 +25,7 @@ export function ownerOf(resource: InProject): Holder {
 /** Each use counts against one group: a project, the administrators, or a user who is in no project. */
 export const ADMINISTRATORS = 'administrators'
 
-export const groupsOf = ({ user, projectIds, isAdministrator }: Holder): readonly string[] =>
+export const groupsOf = ({ user, projectIds, isAdministrator }: Consumer): readonly string[] =>
   isAdministrator ? [ADMINISTRATORS] : projectIds.length > 0 ? projectIds : [`user ${user}`]
 
 export interface Account {
@@ -51,25 +51,25 @@ export function heaviest<A extends Account>(accounts: readonly A[], reserve: num
   return largestBy(largestBy(used, 'group', reserve), 'user')[0]
 }
 
-/** Returns the holder behind the name of a requestor in tasks and audit records. */
-export type HolderNamed = (name: string) => Holder
+/** Returns the consumer behind the name of a requestor in tasks and audit records. */
+export type ConsumerNamed = (name: string) => Consumer
 
-export const asOwnGroup: HolderNamed = user => ({ user, projectIds: [], isAdministrator: false })
+export const asOwnGroup: ConsumerNamed = user => ({ user, projectIds: [], isAdministrator: false })
 
 export interface Count {
   readonly name: string
   readonly count: number
 }
 
-export const accountsOf = (counts: readonly Count[], holderNamed: HolderNamed) =>
+export const accountsOf = (counts: readonly Count[], consumerNamed: ConsumerNamed) =>
   counts.map(({ name, count }) => {
-    const holder = holderNamed(name)
-    return { name, group: groupsOf(holder)[0] ?? '', user: holder.user, amount: count }
+    const consumer = consumerNamed(name)
+    return { name, group: groupsOf(consumer)[0] ?? '', user: consumer.user, amount: count }
   })
 
 /** How many of their oldest records the requestors lose, so that a history has `keep`. Administrators keep a quarter. */
-export function surplusOf(counts: readonly Count[], holderNamed: HolderNamed, keep: number): Map<string, number> {
-  const accounts = accountsOf(counts, holderNamed)
+export function surplusOf(counts: readonly Count[], consumerNamed: ConsumerNamed, keep: number): Map<string, number> {
+  const accounts = accountsOf(counts, consumerNamed)
   const surplus = new Map<string, number>()
   const total = sumOf(accounts)
   // Steps of a hundredth bound the number of rounds.

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
-import { type Holder, type HolderNamed, requireStoredShare, SYSTEM, surplusOf } from './share.rules.ts'
+import { type Consumer, type ConsumerNamed, requireStoredShare, SYSTEM, surplusOf } from './share.rules.ts'
 import { createShares, type Shares } from './shares.ts'
 
-const member = (user: string, ...projectIds: string[]): Holder => ({ user, projectIds, isAdministrator: false })
+const member = (user: string, ...projectIds: string[]): Consumer => ({ user, projectIds, isAdministrator: false })
 const LIMITS = { total: 40, reserve: 8, perProject: 8, perUser: 5 }
 
 /** Takes slots until it is refused, and returns how many it got. */
-function exhaust(shares: Shares, holder: Holder): number {
+function exhaust(shares: Shares, consumer: Consumer): number {
   let count = 0
-  while (shares.take(holder) !== undefined) count += 1
+  while (shares.take(consumer) !== undefined) count += 1
   return count
 }
 
@@ -40,9 +40,9 @@ it('frees a slot once, however often it is released', () => {
 it('evicts the oldest slots of the user, then of the heaviest user in the project, then in the heaviest project', () => {
   const shares = createShares({ total: 12, reserve: 3, perProject: 6, perUser: 4 })
   const evicted: string[] = []
-  const add = (holder: Holder, count: number, weight = 1) => {
+  const add = (consumer: Consumer, count: number, weight = 1) => {
     for (let index = 1; index <= count; index++)
-      shares.add(holder, { weight, evict: () => evicted.push(`${holder.user} ${index}`) })
+      shares.add(consumer, { weight, evict: () => evicted.push(`${consumer.user} ${index}`) })
     return evicted.splice(0)
   }
   expect(add(SYSTEM, 5)).toEqual([])
@@ -52,12 +52,12 @@ it('evicts the oldest slots of the user, then of the heaviest user in the projec
 })
 
 it('shortens a history at the expense of the project that has flooded it', () => {
-  const holderNamed: HolderNamed = name => (name === 'admin' ? SYSTEM : member(name, name.slice(0, 1)))
+  const consumerNamed: ConsumerNamed = name => (name === 'admin' ? SYSTEM : member(name, name.slice(0, 1)))
   const surplus = (counts: Record<string, number>) =>
     Object.fromEntries(
       surplusOf(
         Object.entries(counts).map(([name, count]) => ({ name, count })),
-        holderNamed,
+        consumerNamed,
         100,
       ),
     )

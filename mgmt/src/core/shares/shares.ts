@@ -1,4 +1,4 @@
-import { type Account, ADMINISTRATORS, groupsOf, type Holder, hasShareLeft, heaviest } from './share.rules.ts'
+import { type Account, ADMINISTRATORS, type Consumer, groupsOf, hasShareLeft, heaviest } from './share.rules.ts'
 
 export interface ShareLimits {
   readonly total: number
@@ -19,7 +19,7 @@ export interface SlotOptions {
   weight?: number
 }
 
-interface Ledger extends Account {
+interface Tally extends Account {
   amount: number
   /** Oldest first. */
   readonly evictable: Map<Release, () => void>
@@ -29,7 +29,7 @@ export type Shares = ReturnType<typeof createShares>
 
 /** Divides something limited among users and projects, and keeps a reserve for administrators (ADR 122). */
 export function createShares({ total, reserve, perProject, perUser }: ShareLimits) {
-  const ledgers = new Map<string, Ledger>()
+  const tallies = new Map<string, Tally>()
   const byGroup = new Map<string, number>()
   const byUser = new Map<string, number>()
   let used = 0
@@ -37,8 +37,8 @@ export function createShares({ total, reserve, perProject, perUser }: ShareLimit
   const ofGroup = (group: string) => byGroup.get(group) ?? 0
   const ofUser = (user: string) => byUser.get(user) ?? 0
   /** A user of several projects is charged to the one that uses least. */
-  const groupFor = (holder: Holder) => groupsOf(holder).reduce((a, b) => (ofGroup(b) < ofGroup(a) ? b : a))
-  const userLimitOf = ({ isAdministrator, projectIds }: Holder) =>
+  const groupFor = (consumer: Consumer) => groupsOf(consumer).reduce((a, b) => (ofGroup(b) < ofGroup(a) ? b : a))
+  const userLimitOf = ({ isAdministrator, projectIds }: Consumer) =>
     isAdministrator ? total : projectIds.length > 0 ? perUser : perProject
   /** What those who are not administrators can still take. */
   const free = () => total - used - Math.max(0, reserve - ofGroup(ADMINISTRATORS))
@@ -51,56 +51,56 @@ export function createShares({ total, reserve, perProject, perUser }: ShareLimit
 
   const charge = (group: string, user: string, { evict, weight = 1 }: SlotOptions): Release => {
     const key = `${group}\n${user}`
-    const ledger = ledgers.get(key) ?? { group, user, amount: 0, evictable: new Map() }
+    const tally = tallies.get(key) ?? { group, user, amount: 0, evictable: new Map() }
     const book = (change: number) => {
       used += change
-      ledger.amount += change
+      tally.amount += change
       count(byGroup, group, change)
       count(byUser, user, change)
-      if (ledger.amount > 0) ledgers.set(key, ledger)
-      else ledgers.delete(key)
+      if (tally.amount > 0) tallies.set(key, tally)
+      else tallies.delete(key)
     }
     let isHeld = true
     const release = () => {
       if (isHeld) book(-weight)
       isHeld = false
-      ledger.evictable.delete(release)
+      tally.evictable.delete(release)
     }
     book(weight)
-    if (evict !== undefined) ledger.evictable.set(release, evict)
+    if (evict !== undefined) tally.evictable.set(release, evict)
     return release
   }
 
   /** Evicts the oldest slot of the heaviest user among some. False if they have none to evict. */
-  const evictAmong = (isCandidate: (ledger: Ledger) => boolean): boolean => {
-    const candidates = [...ledgers.values()].filter(ledger => ledger.evictable.size > 0 && isCandidate(ledger))
+  const evictAmong = (isCandidate: (tally: Tally) => boolean): boolean => {
+    const candidates = [...tallies.values()].filter(tally => tally.evictable.size > 0 && isCandidate(tally))
     const [oldest] = heaviest(candidates, reserve)?.evictable ?? []
     for (const end of oldest ?? []) end()
     return oldest !== undefined
   }
 
-  const isAvailable = (holder: Holder): boolean => {
-    if (holder.isAdministrator) return used < total
-    const own = ofGroup(groupFor(holder))
-    return ofUser(holder.user) < userLimitOf(holder) && own < perProject && hasShareLeft(own, free())
+  const isAvailable = (consumer: Consumer): boolean => {
+    if (consumer.isAdministrator) return used < total
+    const own = ofGroup(groupFor(consumer))
+    return ofUser(consumer.user) < userLimitOf(consumer) && own < perProject && hasShareLeft(own, free())
   }
 
   return {
     isAvailable,
-    /** Takes a slot, unless the holder has used up their share. */
-    take: (holder: Holder): Release | undefined =>
-      isAvailable(holder) ? charge(groupFor(holder), holder.user, {}) : undefined,
+    /** Takes a slot, unless the consumer has used up their share. */
+    take: (consumer: Consumer): Release | undefined =>
+      isAvailable(consumer) ? charge(groupFor(consumer), consumer.user, {}) : undefined,
     /** Always takes a slot. Beyond a limit, it evicts the oldest ones of whoever holds most within that limit. */
-    add(holder: Holder, options: SlotOptions = {}): Release {
+    add(consumer: Consumer, options: SlotOptions = {}): Release {
       const { weight = 1 } = options
-      const group = groupFor(holder)
-      const groupLimit = holder.isAdministrator ? total : perProject
+      const group = groupFor(consumer)
+      const groupLimit = consumer.isAdministrator ? total : perProject
       const makeRoom = () =>
-        (ofUser(holder.user) + weight > userLimitOf(holder) && evictAmong(({ user }) => user === holder.user)) ||
-        (ofGroup(group) + weight > groupLimit && evictAmong(ledger => ledger.group === group)) ||
+        (ofUser(consumer.user) + weight > userLimitOf(consumer) && evictAmong(({ user }) => user === consumer.user)) ||
+        (ofGroup(group) + weight > groupLimit && evictAmong(tally => tally.group === group)) ||
         (used + weight > total && evictAmong(() => true))
       while (makeRoom());
-      return charge(group, holder.user, options)
+      return charge(group, consumer.user, options)
     },
   }
 }

@@ -2,7 +2,7 @@ import { cpSync, globSync, mkdtempSync, rmSync, statSync, truncateSync, writeFil
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { readStartFailure, showStartFailure } from '../../host/menu/start-failure.ts'
+import { readStartFailure, showStartFailure } from '../../menu/start-failure.ts'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simulated-hosts.ts'
 import { openHostKeyring } from '../secrets/host-keyring.ts'
 import { blockingFiles, damagedFiles, discardFiles } from './files.ts'

@@ -4,7 +4,7 @@ import type { ResourceRef } from '../api/common.schema.ts'
 import { ApiError, notFound } from '../api/errors.ts'
 import type { EventHub } from '../events/event-hub.ts'
 import { asTask } from '../loss/check-loss.ts'
-import { asOwnGroup, type Holder } from '../shares/share.rules.ts'
+import { asOwnGroup, type Consumer } from '../shares/share.rules.ts'
 import { createShares, type Release } from '../shares/shares.ts'
 import type { SqlDatabase } from '../store/database.ts'
 import { type Admission, createLocks } from './locks.ts'
@@ -25,7 +25,7 @@ export interface TaskRunner extends TaskEngine {
   get(id: string): Task
   list: TaskStore['list']
   /** False while a user or their project has too many tasks that are pending or running. */
-  mayStart(holder: Holder): boolean
+  mayStart(consumer: Consumer): boolean
   /** Aborts running tasks and waits for them, at most `graceMs` milliseconds. No task starts afterwards. */
   close(graceMs: number): Promise<void>
 }
@@ -48,7 +48,7 @@ export function createTaskRunner(
   db: SqlDatabase,
   events: EventHub,
   log: Logger,
-  { pruneEvery = PRUNE_EVERY, keepTasks = KEEP_TASKS, holderNamed = asOwnGroup, trustedNow = Date.now } = {},
+  { pruneEvery = PRUNE_EVERY, keepTasks = KEEP_TASKS, consumerNamed = asOwnGroup, trustedNow = Date.now } = {},
 ): TaskRunner {
   const store = taskStore(db)
   const running = new Map<string, Running>()
@@ -73,7 +73,7 @@ export function createTaskRunner(
   }
   const persist = (task: Task) => logOnFailure('a task was not persisted', () => store.update(task))
   const prune = () =>
-    logOnFailure('old tasks could not be deleted', () => store.prune(keepTasks, holderNamed, trustedNow()))
+    logOnFailure('old tasks could not be deleted', () => store.prune(keepTasks, consumerNamed, trustedNow()))
 
   for (const task of store.unfinished()) persist(interrupted(task))
   prune()
@@ -150,8 +150,8 @@ export function createTaskRunner(
     if (before === undefined) store.insert(task)
     else store.update(task)
     const entry: Running = { task, admission: spec, abort: new AbortController(), ended: Promise.resolve(task) }
-    const holder = holderNamed(task.requestor)
-    if (!holder.isAdministrator) entry.releaseShare = shares.add(holder)
+    const consumer = consumerNamed(task.requestor)
+    if (!consumer.isAdministrator) entry.releaseShare = shares.add(consumer)
     running.set(task.id, entry)
     taskLocks.take(task)
     events.task(task)

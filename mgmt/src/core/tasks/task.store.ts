@@ -1,5 +1,5 @@
 import { parseStored } from '../lib/parse-stored.ts'
-import { type Count, type HolderNamed, surplusOf } from '../shares/share.rules.ts'
+import { type ConsumerNamed, type Count, surplusOf } from '../shares/share.rules.ts'
 import type { SqlDatabase } from '../store/database.ts'
 import { Task, type TaskStatus } from './task.schema.ts'
 
@@ -93,10 +93,11 @@ export function taskStore(db: SqlDatabase) {
     },
     unfinished: () => unfinished.all().map(parse),
     /** Beyond `keepTasks`, those who have most tasks lose their oldest. */
-    prune: db.transaction((keepTasks: number, holderNamed: HolderNamed, now: number) => {
+    prune: db.transaction((keepTasks: number, consumerNamed: ConsumerNamed, now: number) => {
       forgetOld.run(now - KEEP_DAYS * 86_400_000)
       if ((countEnded.get() ?? 0) <= keepTasks) return
-      for (const [name, count] of surplusOf(byRequestor.all(), holderNamed, keepTasks)) forgetOldestOf.run(name, count)
+      for (const [name, count] of surplusOf(byRequestor.all(), consumerNamed, keepTasks))
+        forgetOldestOf.run(name, count)
     }),
   }
 }

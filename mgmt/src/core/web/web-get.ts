@@ -16,7 +16,7 @@ export interface WebGet {
   signal: AbortSignal
   headers?: Record<string, string>
   /** Called before each connection. Throws for a server that is not allowed, or returns how to resolve its name. */
-  guard?: (host: string, isProxied: boolean) => Promise<LookupFunction | undefined>
+  lookupFor?: (host: string, isProxied: boolean) => Promise<LookupFunction | undefined>
   /** Allows a redirect from HTTPS to HTTP, for files that are signed. */
   mayDowngrade?: boolean
 }
@@ -41,9 +41,9 @@ function explained(error: unknown, url: URL): ApiError {
 }
 
 /** A single request. Every connection is new, so that each is made to an address that was checked for it. */
-async function ask(url: URL, { proxies, signal, headers, guard }: WebGet): Promise<WebResponse> {
+async function ask(url: URL, { proxies, signal, headers, lookupFor }: WebGet): Promise<WebResponse> {
   const proxy = await proxies.proxyFor(url)
-  const lookup = await guard?.(hostOf(url), proxy !== undefined)
+  const lookup = await lookupFor?.(hostOf(url), proxy !== undefined)
   const late = new AbortController()
   const timer = setTimeout(() => late.abort(), HEADERS_MS)
   try {

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
-import { BiosUuid } from '../../vms/devices/devices.schema.ts'
+import { BiosUuid } from '../../model/vms/devices.schema.ts'
 import { pointFields } from '../standby/points.schema.ts'
 import { Claim, keptSettings } from './plan.kind.ts'
 import { MAX_PLAN_VMS, RecoveryGroup, RecoveryPlanConfig, shutdownFields, VmMigrateToSite } from './plan.schema.ts'

@@ -1,5 +1,5 @@
-import type { Problem } from '../../alerts/problems.rules.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import type { Problem } from '../../monitoring/alerts/problems.rules.ts'
 import type { PointChoice } from '../standby/points.schema.ts'
 import { isNamed, standbyRef } from '../standby/standby.rules.ts'
 import type { StandbyVm } from '../standby/standby.schema.ts'

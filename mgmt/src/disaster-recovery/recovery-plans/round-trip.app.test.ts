@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openKind } from '../../core/kinds/kind-store.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { differingPaths, fullVmConfig } from '../../testing/full-vm-config.ts'
 import { done, lastRun, post, recoverySites, SOON } from '../../testing/recovery.ts'
 import type { TestSite } from '../../testing/sites.ts'
 import { uploadedIso } from '../../testing/tenants.ts'
-import { vmKind } from '../../vms/vm.kind.ts'
 
 const sites = recoverySites()
 const LAN = { from: 'lan', networkId: 'dr-lan' }

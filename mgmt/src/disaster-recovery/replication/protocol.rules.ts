@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Id, Name } from '../../core/api/common.schema.ts'
-import { LIMITS } from '../../vms/hardware/limits.rules.ts'
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import { MaxLagSeconds } from '../standby/standby.schema.ts'
 import { ReplicaLocation, ReplicationConfig, ReplicationTargets } from './replication.schema.ts'
 

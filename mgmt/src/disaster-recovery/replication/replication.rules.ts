@@ -1,5 +1,5 @@
-import type { Problem } from '../../alerts/problems.rules.ts'
 import type { ResourceRef } from '../../core/api/common.schema.ts'
+import type { Problem } from '../../monitoring/alerts/problems.rules.ts'
 import { ageLimitText } from '../standby/standby.rules.ts'
 import type { ReplicationProgress, StoredReplication } from './replication.kind.ts'
 import type { Replication, ReplicationConfig } from './replication.schema.ts'

@@ -2,8 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simulated-hosts.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
 import type { StandbyVm } from '../standby/standby.schema.ts'
 
 /** Whole services with etcd. The VMs are in the local storage of bravo, and their replicas on alpha. */

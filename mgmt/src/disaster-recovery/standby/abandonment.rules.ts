@@ -1,4 +1,4 @@
-import type { Problem } from '../../alerts/problems.rules.ts'
+import type { Problem } from '../../monitoring/alerts/problems.rules.ts'
 import { formerVolumeIds, retentionOf } from './points.rules.ts'
 import type { StandbyState, StoredStandby } from './standby.kind.ts'
 import type { StandbyVmConfig } from './standby.schema.ts'

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { BackupInstallation } from '../../backups/catalog/backup.schema.ts'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
-import { LIMITS } from '../../vms/hardware/limits.rules.ts'
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import { addressField, FailoverPreview, tenancyFields } from './mappings.schema.ts'
 import { pointFields, RecoveryPointRetention } from './points.schema.ts'
 

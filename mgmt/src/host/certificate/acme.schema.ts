@@ -1,7 +1,6 @@
 import { z } from 'zod'
-import { Timestamp } from '../../core/api/common.schema.ts'
+import { ConfirmWithin, Timestamp } from '../../core/api/common.schema.ts'
 import { parseHostOn } from '../../core/lib/endpoint.ts'
-import { ConfirmWithin } from '../changes/change.schema.ts'
 
 /** A public DNS name. No wildcards, because the challenge http-01 does not support them. */
 export const DnsName = z

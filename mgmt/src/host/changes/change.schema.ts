@@ -20,15 +20,6 @@ export type ChangeKind = z.infer<typeof ChangeKind>
 export const ChangeStatus = z.enum(['applying', 'waiting', 'confirming', 'confirmed', 'reverting', 'reverted'])
 export type ChangeStatus = z.infer<typeof ChangeStatus>
 
-/** Seconds in which a change has to be confirmed. */
-export const ConfirmWithin = z
-  .number()
-  .int()
-  .min(30)
-  .max(600)
-  .default(120)
-  .meta({ description: 'seconds after which the change is reverted unless it was confirmed' })
-
 /** A pending change. A host has at most one; the last one remains readable. */
 export const Change = z.strictObject({
   id: Id,

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import { shutdownMsOf } from '../../vms/power/shutdown.rules.ts'
 import type { RunningGuest as Guest, GuestPort } from '../../vms/vm.port.ts'
 import type { GuestsElsewhere } from './guest-shutdown.port.ts'
+import { shutdownMsOf } from './shutdown.rules.ts'
 
 export interface GuestShutdownTimes {
   /** Milliseconds that all guests have in total before they are stopped. */

@@ -1,5 +1,5 @@
 import { type Disk, type Partition, provisional, SIZE, TYPE } from '../../../../installer/planning.ts'
-import { simDisk } from '../disks/sim-disk.rules.ts'
+import { simDisk } from '../hardware/sim-disk.rules.ts'
 
 const GIB = 1024 ** 3
 

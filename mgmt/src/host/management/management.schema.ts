@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { NetworkAnswer } from '../../../../installer/network.schema.ts'
-import { ConfirmWithin } from '../changes/change.schema.ts'
+import { ConfirmWithin } from '../../core/api/common.schema.ts'
 
 /** The host's network, in the same format as in the answer file. */
 export const ManagementConfig = NetworkAnswer

@@ -1,6 +1,6 @@
 import type { Core } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
-import { vmKind } from '../../vms/vm.kind.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import type { Guest, MemoryDriver } from './memory.driver.ts'
 import type { MemorySettings } from './memory.schema.ts'
 import { type BalloonedGuest, minimumMiB, needsBalloons, planBalloons } from './reclaim.rules.ts'

@@ -1,4 +1,4 @@
-import { freeMiB, type MemoryAccount, promisedMiB, spareMiB } from './ledger.rules.ts'
+import { freeMiB, type MemoryAccount, promisedMiB, spareMiB } from './budget.rules.ts'
 import { MAX_LIMIT_PERCENT } from './memory.schema.ts'
 
 const STEP_PERCENT = 10

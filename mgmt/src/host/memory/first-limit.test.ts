@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { Cluster } from '../../cluster/cluster.schema.ts'
 import type { HostCapacity } from '../../cluster/placement/placement.rules.ts'
 import type { Core } from '../../core/api/ports.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { firstLimit } from './first-limit.rules.ts'
 import { limitAfterUpdate } from './first-limit.ts'
 

@@ -1,11 +1,11 @@
 import type { ClusterPort } from '../../cluster/cluster.port.ts'
-import { chargeOfVm } from '../../cluster/placement/charge.rules.ts'
 import type { ClusterLoadPort } from '../../cluster/placement/placement.port.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { VM_SERIES } from '../../core/metrics/series.rules.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
+import { charged } from './budget.rules.ts'
+import { chargeOfVm } from './charge.rules.ts'
 import { firstLimit } from './first-limit.rules.ts'
-import { charged } from './ledger.rules.ts'
 
 /** The versions that support this feature level limit the memory by default. */
 export const LIMITED_LEVEL = 5

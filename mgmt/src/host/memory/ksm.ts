@@ -1,8 +1,8 @@
 import type { Core } from '../../core/api/ports.ts'
 import { DEFAULT_PROJECT_ID, projectIdOf } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
-import { vmKind } from '../../vms/vm.kind.ts'
-import { isPinned, systemReserveMiB } from './ledger.rules.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
+import { isPinned, systemReserveMiB } from './budget.rules.ts'
 import type { Guest, MemoryDriver } from './memory.driver.ts'
 import { needsKsm } from './reclaim.rules.ts'
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { type ApiClient, apiClient } from '../../testing/api-client.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
 import type { HostMemory } from './memory.schema.ts'
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 })

@@ -1,10 +1,10 @@
 import { freemem, totalmem } from 'node:os'
-import { cephMemoryBytes } from '../../storage/types/ceph/memory.rules.ts'
 import { daemonsHere } from '../../system/ceph/daemons.ts'
 import { runningDomains } from '../../system/libvirt/running-domains.ts'
 import { Virsh } from '../../system/libvirt/virsh.ts'
 import { readBalloon, setBalloon, setMergeable } from '../../system/libvirt/virsh-memory.ts'
 import { readKsm, runKsm } from '../../system/machine/ksm.ts'
+import { cephMemoryBytes } from './ceph-memory.rules.ts'
 import type { MemoryDriver } from './memory.driver.ts'
 
 const MIB = 1024 ** 2

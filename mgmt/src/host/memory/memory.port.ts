@@ -1,4 +1,4 @@
-import type { MemoryAccount } from './ledger.rules.ts'
+import type { MemoryAccount } from './budget.rules.ts'
 import type { HostMemory, ReclaimedMemory } from './memory.schema.ts'
 
 /** The memory of this service's hosts, for other features. */

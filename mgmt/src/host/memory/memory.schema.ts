@@ -21,7 +21,7 @@ const MiB = (description: string) => z.number().int().meta({ description })
 export const KilledVm = z.strictObject({ vmId: Id, name: z.string(), at: Timestamp })
 export type KilledVm = z.infer<typeof KilledVm>
 
-/** The memory ledger of a host. */
+/** The memory budget of a host. */
 export const HostMemory = z.strictObject({
   promisedMiB: MiB("the memory of its running VMs, with QEMU's overhead and caches"),
   fixedMiB: MiB('the part of it that cannot be overcommitted: huge pages, passthrough and minimums'),

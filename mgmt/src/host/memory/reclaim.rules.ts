@@ -1,4 +1,4 @@
-import { type ChargedVm, isPinned } from './ledger.rules.ts'
+import { type ChargedVm, isPinned } from './budget.rules.ts'
 
 /** When a host takes memory back from its guests, and how much (ADR 208). */
 

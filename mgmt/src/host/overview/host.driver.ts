@@ -1,4 +1,5 @@
-import type { GuestCpu, Host, HostAction } from './host.schema.ts'
+import type { GuestCpu } from '../../model/members/member.kind.ts'
+import type { Host, HostAction } from './host.schema.ts'
 
 type HostState = Host['state']
 

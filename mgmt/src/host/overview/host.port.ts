@@ -1,6 +1,7 @@
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { GuestCpu, Host, Virtualisation } from './host.schema.ts'
+import type { GuestCpu } from '../../model/members/member.kind.ts'
+import type { Host, Virtualisation } from './host.schema.ts'
 
 /** Hosts, for other features. */
 export interface HostPort {

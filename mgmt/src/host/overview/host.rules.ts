@@ -1,7 +1,7 @@
 import { notFound } from '../../core/api/errors.ts'
 import type { Point } from '../../core/metrics/history.ts'
 import type { HOST_SERIES } from '../../core/metrics/series.rules.ts'
-import type { HostCounters } from '../../monitoring.port.ts'
+import type { HostCounters } from '../../monitoring/monitoring.port.ts'
 import type { HostSample } from './host.driver.ts'
 import type { Host, HostAction, Virtualisation } from './host.schema.ts'
 

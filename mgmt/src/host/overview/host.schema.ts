@@ -1,8 +1,7 @@
 import { z } from 'zod'
 import { HostName } from '../../auth/auth.schema.ts'
-import { HostRole } from '../../cluster/roles/role.schema.ts'
-import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
-import { ConfirmWithin } from '../changes/change.schema.ts'
+import { ConfirmWithin, Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
+import { HostRole } from '../../model/members/role.schema.ts'
 import { FORCE } from '../guest-shutdown/guest-shutdown.schema.ts'
 import { HostMemory, ReclaimedMemory } from '../memory/memory.schema.ts'
 
@@ -25,17 +24,6 @@ export const HostNic = z.strictObject({
 
 export const Virtualisation = z.enum(['hardware', 'emulated', 'none'])
 export type Virtualisation = z.infer<typeof Virtualisation>
-
-/** The CPU that a host can give its guests under KVM, in libvirt's names. */
-export const GuestCpu = z.strictObject({
-  vendor: z.string(),
-  /** The closest named model. */
-  model: z.string(),
-  features: z.array(z.string()),
-  /** Features of that model which the host lacks. */
-  missing: z.array(z.string()),
-})
-export type GuestCpu = z.infer<typeof GuestCpu>
 
 export const Maintenance = z.enum(['off', 'entering', 'on'])
 

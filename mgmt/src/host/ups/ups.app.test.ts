@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { upsProblems } from '../../alerts/ups.rules.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
+import { upsProblems } from '../../monitoring/alerts/ups.rules.ts'
 import { type ApiClient, apiClient } from '../../testing/api-client.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
 import { NUT_LOGIN, type NutServer, startNutServer } from '../../testing/nut-server.ts'
-import type { Vm } from '../../vms/vm.schema.ts'
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 400_000 })
 const SOON = { timeout: 60_000, interval: 200 }

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { ConfirmWithin } from '../changes/change.schema.ts'
+import { ConfirmWithin } from '../../core/api/common.schema.ts'
 
 const flag = (description: string) => z.boolean().optional().meta({ description })
 const ring = (description: string) => z.number().int().min(1).max(1_048_576).optional().meta({ description })

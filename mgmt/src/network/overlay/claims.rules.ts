@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { type InProject, isSameProject } from '../../core/api/project-id.ts'
+import { isInCidr, overlaps } from '../../core/lib/address.rules.ts'
 import { gatewayOf } from '../nat.rules.ts'
-import { isInCidr, overlaps } from '../security/address.rules.ts'
 import { type AddressPlan, foreignOwners, routerOfNetwork } from './foreign.rules.ts'
 import { dhcpServer6Of, gateway6Of } from './ipv6/ipv6.rules.ts'
 import { type Adapter, claimsOf, isAssignable } from './overlay.rules.ts'

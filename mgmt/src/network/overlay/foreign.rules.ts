@@ -1,7 +1,7 @@
+import { isInCidr, overlaps } from '../../core/lib/address.rules.ts'
 import { HAIRPIN_ADDRESS, TRANSIT } from '../routers/devices.rules.ts'
 import type { RouterConfig } from '../routers/router.schema.ts'
 import type { VpnConfig } from '../routers/vpn/vpn.schema.ts'
-import { isInCidr, overlaps } from '../security/address.rules.ts'
 import { withoutLength } from './ipv6/ipv6.rules.ts'
 
 /** Addresses beyond its own network that an adapter must not declare: it could pose as their owner. Pure. */

@@ -139,14 +139,14 @@ describe('the state of an overlay network', () => {
     const store = openSqliteStore(':memory:')
     await using one = await startHost(store)
     await using two = await startHost(store, 30)
-    const { guard } = two.networks
-    two.networks.guard = () => Promise.reject(new Error('nft fails'))
+    const { shield } = two.networks
+    two.networks.shield = () => Promise.reject(new Error('nft fails'))
     const nat = (await two.service.list()).find(({ config }) => config.network.type === 'nat')?.id ?? ''
     await expect.poll(() => two.stateOf(nat)).toMatchObject({ status: 'degraded' })
     const { id } = await one.service.create({ name: 'app', config })
     await expect.poll(async () => (await two.stateOf(id)).problem).toContain('Changes cannot be applied on alpha')
     expect(two.overlay.applied).toBeUndefined()
-    two.networks.guard = guard
+    two.networks.shield = shield
     await expect.poll(() => two.stateOf(id)).toMatchObject({ status: 'active' })
   })
 })

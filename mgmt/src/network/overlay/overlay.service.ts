@@ -81,7 +81,7 @@ export interface OverlayParts {
   allNetworks(): Promise<Surroundings['networks']>
   natLeases(adapter: Adapter): string[]
   /** Rejects unless the packet filter drops unencrypted tunnel packets. */
-  requireGuard(): Promise<void>
+  requireShield(): Promise<void>
 }
 
 /** Flows take a fraction of a second. A VM does not wait longer for a network that has a problem. */
@@ -93,7 +93,7 @@ const CONNECT_MS = 5_000
  */
 export function createOverlayService(
   core: Core,
-  { driver, cluster, routing, networks, allNetworks, natLeases, requireGuard }: OverlayParts,
+  { driver, cluster, routing, networks, allNetworks, natLeases, requireShield }: OverlayParts,
   checkEveryMs: number,
 ): OverlayService {
   const store = overlayStore(core.store)
@@ -204,7 +204,7 @@ export function createOverlayService(
     }
     policy = await readPolicy(adapters)
     routers = (await routing()?.plan(current)) ?? []
-    if (needsTunnels) await requireGuard()
+    if (needsTunnels) await requireShield()
     await driver.apply({ hostId: core.hostId, networks: current, layer2, peers, policy, routers, isHere }, isCheck)
     followTakeovers(routers.flatMap(router => router.networks))
   }

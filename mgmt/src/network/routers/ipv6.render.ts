@@ -1,3 +1,4 @@
+import { overlaps } from '../../core/lib/address.rules.ts'
 import { ADVERTISEMENT_SECONDS } from '../overlay/ipv6/dhcp6.render.ts'
 import {
   address6At,
@@ -11,7 +12,6 @@ import { mtuOf } from '../overlay/mtu.rules.ts'
 import type { OverlayNetwork } from '../overlay/ovn.render.ts'
 import type { Row } from '../overlay/ovsdb.plan.ts'
 import { inboundAcl, PRIORITY, route, setOf } from '../overlay/rows.render.ts'
-import { overlaps } from '../security/address.rules.ts'
 import { TRANSIT } from './devices.rules.ts'
 import type { PlannedRouter } from './routing.plan.ts'
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { routerProblems } from '../../alerts/router.rules.ts'
+import { routerProblems } from '../../monitoring/alerts/router.rules.ts'
 import { testApp } from '../../testing/app.ts'
 
 const uplink = { networkId: 'dmz', address: '203.0.113.10/24', gateway: '203.0.113.1' }

@@ -1,9 +1,9 @@
 import { z } from 'zod'
 import { Description, Id, Name, Timestamp } from '../../core/api/common.schema.ts'
+import { isUnicast, normalAddress, normalCidr, versionOf, writtenSubnet } from '../../core/lib/address.rules.ts'
 import { formatSubnet, isAddress, isSubnet, parseSubnet, withPrefixLength } from '../../core/lib/ipv4.ts'
-import { TagsInput } from '../../vms/vm.schema.ts'
+import { TagsInput } from '../../model/vms/vm.schema.ts'
 import { isRoutable6, withoutLength } from '../overlay/ipv6/ipv6.rules.ts'
-import { isUnicast, normalAddress, normalCidr, versionOf, writtenSubnet } from '../security/address.rules.ts'
 import { MAX_PORT } from '../security/ports.rules.ts'
 
 const MAX_NETWORKS = 64

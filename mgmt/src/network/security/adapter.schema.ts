@@ -1,26 +1,6 @@
 import { z } from 'zod'
 import { Id, ListQuery, listOf, Name } from '../../core/api/common.schema.ts'
 import { refersTo } from '../../core/api/field-marks.ts'
-import { isUnicast, normalAddress, writtenSubnet } from './address.rules.ts'
-
-/** Users copy addresses from a guest together with their prefix length. */
-const normalised = (text: string) => writtenSubnet(text) ?? normalAddress(text.replace(/\/\d{1,3}\s*$/, '')) ?? text
-const isAddress = (text: string) => normalAddress(text) === text && isUnicast(text)
-
-export const AdapterAddress = z
-  .string()
-  .max(64)
-  .overwrite(normalised)
-  .refine(isAddress, 'enter an address such as 10.0.0.5 or 2001:db8::5')
-
-export const DeclaredAddress = z
-  .string()
-  .max(64)
-  .overwrite(normalised)
-  .refine(
-    text => isAddress(writtenSubnet(text)?.replace(/\/.*/, '') ?? text),
-    'enter an address such as 10.0.0.5 or 2001:db8::5, or a subnet such as 10.244.1.0/24',
-  )
 
 export const FilterStatus = z
   .enum(['open', 'enforced', 'logging', 'pending', 'blocked', 'outdated', 'unsupported', 'unknown'])

@@ -1,10 +1,10 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { isInCidr, versionOf } from '../../core/lib/address.rules.ts'
 import type { NetworkConfig } from '../network.schema.ts'
 import { virtualAddressIn } from '../overlay/virtual/virtual.rules.ts'
 import type { PlannedRouter } from '../routers/routing.plan.ts'
 import { hasSubnet } from '../type.rules.ts'
 import type { NetworkAdapter } from './adapter.schema.ts'
-import { isInCidr, versionOf } from './address.rules.ts'
 import type { Group } from './membership.rules.ts'
 import type { NetworkTraceQuery, NetworkTraceStep } from './trace.schema.ts'
 

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { normalAddress } from '../../core/lib/address.rules.ts'
 import { interfaceNames } from '../../system/network/ip.ts'
 import * as ovs from '../../system/network/ovs.ts'
 import { BALANCED, trackedConnections } from '../../system/network/ovs-conntrack.ts'
@@ -9,7 +10,6 @@ import { NOT_FROM_GUEST } from '../overlay/migration/arrival.render.ts'
 import { CONTROLLER, SOCKET } from '../overlay/overlay.driver.ovn.ts'
 import { INTEGRATION_BRIDGE } from '../overlay/overlay.rules.ts'
 import { parseAclLog } from './acl-log.parse.ts'
-import { normalAddress } from './address.rules.ts'
 import type { FilterDriver, PortState } from './filter.driver.ts'
 import { frameOf, framesOf, hairpinsIn } from './frames.rules.ts'
 

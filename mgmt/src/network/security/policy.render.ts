@@ -1,6 +1,6 @@
+import { type IpVersion, versionOf } from '../../core/lib/address.rules.ts'
 import type { Row } from '../overlay/ovsdb.plan.ts'
 import { aclName } from './acl.rules.ts'
-import { type IpVersion, versionOf } from './address.rules.ts'
 import type { Policy, PolicyGroup, Segment } from './policy.rules.ts'
 import { rangesOf } from './ports.rules.ts'
 import { denies, rankOf } from './precedence.rules.ts'

@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { Description, Id, listOf, Name, shownProject, Timestamp } from '../../core/api/common.schema.ts'
 import { open, refersTo } from '../../core/api/field-marks.ts'
-import { TagsInput } from '../../vms/vm.schema.ts'
-import { normalCidr } from './address.rules.ts'
+import { normalCidr } from '../../core/lib/address.rules.ts'
+import { TagsInput } from '../../model/vms/vm.schema.ts'
 import { RULE_PRIORITY } from './precedence.rules.ts'
 import { normalProtocol, PROTOCOL_HINT } from './protocols.rules.ts'
 

@@ -117,13 +117,13 @@ describe('the API of security groups', () => {
 
   it('refuses every way to put a member on a trunk', async () => {
     const router = await createVm('router', 'trunk')
-    const group = await createGroup('guarded', { tags: ['guarded'] })
-    const member = await createVm('member', 'uplink', { tags: ['guarded'] })
+    const group = await createGroup('shielded', { tags: ['shielded'] })
+    const member = await createVm('member', 'uplink', { tags: ['shielded'] })
     const onTrunk = { networkId: networks.trunk }
     const refused = [
       await call('PATCH', `security-groups/${group.id}`, { vmIds: [router.vmId] }),
-      await call('PATCH', `vms/${router.vmId}`, { tags: ['guarded'] }),
-      await call('POST', 'vms', { name: 'second', tags: ['guarded'], disks: [], nics: [onTrunk] }),
+      await call('PATCH', `vms/${router.vmId}`, { tags: ['shielded'] }),
+      await call('POST', 'vms', { name: 'second', tags: ['shielded'], disks: [], nics: [onTrunk] }),
       await call('POST', `vms/${member.vmId}/nics`, onTrunk),
       await call('PATCH', `vms/${member.vmId}/nics/${member.id}`, onTrunk),
     ]

@@ -1,9 +1,9 @@
+import { isInCidr, versionOf } from '../../core/lib/address.rules.ts'
 import { gatewayOf, natOf, STORAGE_PORTS, servesDns, subnet6Of } from '../nat.rules.ts'
 import { gateway6Of } from '../overlay/ipv6/ipv6.rules.ts'
 import { departureOf, entryOf, type Hop, LINK_LOCAL4 } from '../routers/path.rules.ts'
 import { hasSubnet, isTunnelled } from '../type.rules.ts'
 import { isSameVlans } from '../vlan.rules.ts'
-import { isInCidr, versionOf } from './address.rules.ts'
 import { type End, hasAddress, isInNetwork, routerOf, type Scene, virtualAddressOf } from './ends.rules.ts'
 import type { Packet, Peer } from './verdict.rules.ts'
 

@@ -1,6 +1,6 @@
+import { versionOf } from '../../core/lib/address.rules.ts'
 import { type Arrival, arrivalsAt, type Hop } from '../routers/path.rules.ts'
 import type { NetworkAdapter } from './adapter.schema.ts'
-import { versionOf } from './address.rules.ts'
 import { type End, endAt, endsOf, hasAddress, invalid, isStandby, type Scene, step } from './ends.rules.ts'
 import { hasPorts } from './protocols.rules.ts'
 import type { NetworkTrace, NetworkTraceQuery, NetworkTraceStep } from './trace.schema.ts'

@@ -1,6 +1,6 @@
 import { z } from 'zod'
+import { AdapterAddress } from '../../core/api/address.schema.ts'
 import { Id } from '../../core/api/common.schema.ts'
-import { AdapterAddress } from './adapter.schema.ts'
 import { MAX_PORT } from './ports.rules.ts'
 import { PROTOCOL_HINT } from './protocols.rules.ts'
 import { IpProtocol } from './security-group.schema.ts'

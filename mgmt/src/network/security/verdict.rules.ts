@@ -1,5 +1,5 @@
+import { isInCidr } from '../../core/lib/address.rules.ts'
 import type { NetworkAdapter } from './adapter.schema.ts'
-import { isInCidr } from './address.rules.ts'
 import { decidingOf, type Group } from './membership.rules.ts'
 import { rangesOf } from './ports.rules.ts'
 import { denies, rankOf } from './precedence.rules.ts'

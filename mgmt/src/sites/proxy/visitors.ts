@@ -5,7 +5,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
-import type { Identity } from '../../core/http/auth-guard.ts'
+import type { Identity } from '../../core/http/authentication.ts'
 import { passUpgrade } from '../../core/http/upgrades.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { replicationKind } from '../../disaster-recovery/replication/replication.kind.ts'
@@ -70,7 +70,7 @@ export function createVisitors(core: Pick<Core, 'store'>, store: SiteStore, ownN
       server?.emit('connection', Object.assign(channel, { remoteAddress: session.remoteAddress, localPort: 0 }))
     },
 
-    /** To be called before the guard. */
+    /** To be called before authentication. */
     attach(app: FastifyInstance, upgrades: Server): void {
       server = createServer((request, response) => app.routing(request, response))
       server.on('upgrade', (request, channel, head) => passUpgrade(upgrades, request, channel as Socket, head))

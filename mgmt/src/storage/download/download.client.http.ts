@@ -3,9 +3,9 @@ import { pipeline, Transform } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
 import { NO_PROXY, type ProxyPort } from '../../core/web/proxy.port.ts'
 import { TEMPORARY_STATUSES, type WebResponse, webGet } from '../../core/web/web-get.ts'
-import { publicServersOnly } from './address.guard.ts'
 import type { DownloadClient, DownloadOptions } from './download.client.ts'
 import { readText } from './download.text.ts'
+import { publicServersOnly } from './public-servers.ts'
 
 const refused = (message: string) => new ApiError('invalid_request', message)
 
@@ -36,7 +36,7 @@ const lengthOf = ({ headers }: IncomingMessage): number | undefined =>
 
 export function createHttpDownloads(proxies: ProxyPort = NO_PROXY): DownloadClient {
   const get = (url: string, headers: Record<string, string>, { allowPrivate, signal }: DownloadOptions) =>
-    webGet(url, { proxies, headers, signal, ...(!allowPrivate && { guard: publicServersOnly() }) })
+    webGet(url, { proxies, headers, signal, ...(!allowPrivate && { lookupFor: publicServersOnly() }) })
   return {
     async open(url, { from, version, onBytes, ...options }) {
       const range: Record<string, string> = from === 0 ? {} : { range: `bytes=${from}-` }

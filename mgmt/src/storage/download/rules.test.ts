@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { isPublicAddress } from './address.rules.ts'
 import { checksumFor, parseChecksum } from './checksum.rules.ts'
-import { guardedLookup } from './guarded-lookup.ts'
+import { filteredLookup } from './filtered-lookup.ts'
 
 const ONE = 'a'.repeat(64)
 const ZERO = '0'.repeat(64)
@@ -23,7 +23,7 @@ it('connects only to the allowed addresses of a name', async () => {
     'two.example': ['10.0.0.1', '93.184.215.14'],
     'inside.example': ['10.0.0.1', 'fd00::1'],
   }
-  const lookup = guardedLookup(
+  const lookup = filteredLookup(
     (name, _, callback) => {
       const found = (names[name] ?? []).map(address => ({ address, family: address.includes(':') ? 6 : 4 }))
       callback(null, found)

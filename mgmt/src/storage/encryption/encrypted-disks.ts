@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
-import { diskWithId, requireBlank } from '../../host/disks/disk.rules.ts'
+import { diskWithId, requireBlank } from '../disks/disk.rules.ts'
 import type { EncryptionDriver, LuksDisk } from './encryption.driver.ts'
 import { hostNotEncrypted, poolLocked, wrongPassphrase } from './encryption.rules.ts'
 import type { HostKeys } from './host-keys.ts'

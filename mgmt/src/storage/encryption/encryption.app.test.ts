@@ -1,8 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { HostDisk } from '../../host/disks/disk.schema.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
+import type { HostDisk } from '../disks/disk.schema.ts'
 import type { Pool } from '../storage.schema.ts'
 
 const passphrase = 'open sesame at night'

@@ -1,6 +1,6 @@
-import type { Disk } from '../../host/disks/disk.rules.ts'
 import type { LuksDisk } from '../../system/disks/lsblk.luks.ts'
 import type { NewKey } from '../../system/disks/luks.change.ts'
+import type { Disk } from '../disks/disk.rules.ts'
 
 export type { LuksDisk }
 

@@ -1,5 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { type PoolOnDisks, requireUnused } from '../../host/disks/disk.rules.ts'
+import { type PoolOnDisks, requireUnused } from '../disks/disk.rules.ts'
 import type { DiskSource } from '../types/disk/source.schema.ts'
 import type { LvmThinSource } from '../types/lvm-thin/source.schema.ts'
 import type { PoolRef, PoolType } from '../types/pool.types.ts'

@@ -1,9 +1,9 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import type { Limit } from '../../core/lib/pace.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { Provisioning } from '../../model/vms/provisioning.schema.ts'
 import type { DiskFile } from '../storage.port.ts'
 import type { VolumeMove } from '../storage.schema.ts'
-import type { Provisioning } from '../volumes/provisioning.schema.ts'
 
 /** A copy of a volume in another pool of this host. */
 export interface VolumeCopy {

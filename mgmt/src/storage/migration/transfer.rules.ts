@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { ErrorBody } from '../../core/api/error-body.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { Provisioning } from '../../model/vms/provisioning.schema.ts'
 import { VolumeFile } from '../storage.kind.ts'
-import { Provisioning } from '../volumes/provisioning.schema.ts'
 
 /**
  * How a host sends a file of a volume to another one. It opens a stream, on which they take turns with lines of JSON:

@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import type { Provisioning } from '../../model/vms/provisioning.schema.ts'
 import { refuseDisputed } from '../disputed-files.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import { refOf, refuseUsed, type StorageContext } from '../storage.context.ts'
@@ -7,7 +8,6 @@ import { checkNewVolume, noSpace, notReady, usableBytesIn } from '../storage.rul
 import type { VolumeMove } from '../storage.schema.ts'
 import type { StoredVolume } from '../storage.store.ts'
 import { builtOn } from '../volumes/layer.rules.ts'
-import type { Provisioning } from '../volumes/provisioning.schema.ts'
 import type { MoveStatus, OtherPool, VolumeCopy, VolumeMovePort } from './move.port.ts'
 import { aborted, cleaned, committed, copying, finished, mirroring, phaseOf } from './move.rules.ts'
 

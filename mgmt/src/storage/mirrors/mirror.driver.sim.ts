@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { dirname } from 'node:path'
-import { diskWithId } from '../../host/disks/disk.rules.ts'
 import { makeDirectory, readTextNow, replaceFile } from '../../system/files/files.ts'
+import { diskWithId } from '../disks/disk.rules.ts'
 import type { SimulatedDisks } from '../types/disk/pool.type.sim.ts'
 import type { PoolMirrorDriver } from './mirror.driver.ts'
 import type { MirrorName } from './mirror.rules.ts'

@@ -1,5 +1,5 @@
-import type { Disk } from '../../host/disks/disk.rules.ts'
 import type { MirrorArray } from '../../host/mirror/array.rules.ts'
+import type { Disk } from '../disks/disk.rules.ts'
 import type { MirrorName } from './mirror.rules.ts'
 
 export interface RunningMirror extends MirrorArray {

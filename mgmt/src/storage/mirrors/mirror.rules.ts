@@ -1,8 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { formatSize } from '../../core/lib/size.ts'
-import { type Disk, isSeenByOthers } from '../../host/disks/disk.rules.ts'
 import type { MirrorArray } from '../../host/mirror/array.rules.ts'
 import { rebuildOf, stateOf } from '../../host/mirror/mirror.rules.ts'
+import { type Disk, isSeenByOthers } from '../disks/disk.rules.ts'
 import { MirroredPool, type PoolMirror } from './mirror.schema.ts'
 
 /** Names, sizes and states of the mirrors of a pool. Each pair of disks is one, and they are numbered from 0. */

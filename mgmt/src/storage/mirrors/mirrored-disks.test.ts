@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { simDisk } from '../../host/disks/sim-disk.rules.ts'
+import { simDisk } from '../../host/hardware/sim-disk.rules.ts'
 import type { PoolMirrorDriver } from './mirror.driver.ts'
 import { type MirrorName, mirrorIn, nameOf, saysOutdated } from './mirror.rules.ts'
 import { mirroredDisks } from './mirrored-disks.ts'

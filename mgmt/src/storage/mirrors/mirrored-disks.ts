@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
-import { diskWithId, idOf, type PoolOnDisks, requireBlank } from '../../host/disks/disk.rules.ts'
+import { diskWithId, idOf, type PoolOnDisks, requireBlank } from '../disks/disk.rules.ts'
 import type { HostKeys } from '../encryption/host-keys.ts'
 import type { PoolMirrorDriver, RunningMirror } from './mirror.driver.ts'
 import * as rules from './mirror.rules.ts'

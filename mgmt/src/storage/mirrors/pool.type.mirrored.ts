@@ -1,5 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { type PoolOnDisks, requireBlank, requireUnused } from '../../host/disks/disk.rules.ts'
+import { type PoolOnDisks, requireBlank, requireUnused } from '../disks/disk.rules.ts'
 import type { OnDevices } from '../encryption/pool.type.encrypted.ts'
 import { diskIdsIn, formerPoolOf } from '../encryption/source.rules.ts'
 import type { DiskSource } from '../types/disk/source.schema.ts'

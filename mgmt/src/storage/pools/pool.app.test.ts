@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { HostDisk } from '../../host/disks/disk.schema.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
+import type { HostDisk } from '../disks/disk.schema.ts'
 
 const GIB = 1024 ** 3
 

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
-import { Availability, ConnectingError, guarded } from '../driver/pool.guard.ts'
+import { Availability, ConnectingError, failingFast } from '../driver/pool.availability.ts'
 import type { PoolDriver, Space, VolumeDriver } from '../storage.driver.ts'
 import type { PoolAccess } from '../storage.port.ts'
 import type { PoolRef, PoolType } from '../types/pool.types.ts'
@@ -101,7 +101,7 @@ export function connectPool(
   }
 
   const opened = type.open(pool, source)
-  const driver = new Proxy(guarded(opened, presence), {
+  const driver = new Proxy(failingFast(opened, presence), {
     get: (target, name) =>
       name === 'space'
         ? () => (presence.problem === undefined ? Promise.resolve(latest) : Promise.reject(presence.problem))

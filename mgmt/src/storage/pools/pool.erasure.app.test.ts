@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { HostDisk } from '../../host/disks/disk.schema.ts'
 import { type BackupSite, backupSite } from '../../testing/backups/site.ts'
+import type { HostDisk } from '../disks/disk.schema.ts'
 
 let t: BackupSite
 beforeAll(async () => {

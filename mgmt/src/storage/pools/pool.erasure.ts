@@ -1,10 +1,10 @@
-import { POOL_DIRECTORY } from '../../backups/targets/location.rules.ts'
 import { checkLoss } from '../../core/loss/check-loss.ts'
 import { formerPoolOf } from '../encryption/source.rules.ts'
 import { refOf, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
 import type { StoredPool } from '../storage.store.ts'
 import type { PoolSource } from '../types/source.schema.ts'
+import { POOL_DIRECTORY } from './directory.rules.ts'
 
 const MAX_NAMED = 10
 

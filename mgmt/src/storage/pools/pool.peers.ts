@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { MemberPort } from '../../core/api/peers.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
 import { askPeer, runOnPeer } from '../../core/tasks/run-on-peer.ts'
-import { type HostDisk, HostDisks } from '../../host/disks/disk.schema.ts'
+import { type HostDisk, HostDisks } from '../disks/disk.schema.ts'
 import type { PoolTask } from '../types/pool.types.ts'
 
 /** The other hosts of the cluster, for pools on disks of several hosts. */

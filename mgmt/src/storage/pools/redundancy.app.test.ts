@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { openSingleton } from '../../core/kinds/record-store.ts'
-import type { HostDisk } from '../../host/disks/disk.schema.ts'
 import { hostNetworkRecord } from '../../network/host-networks/host-network.kind.ts'
 import { HostNetworkConfig } from '../../network/host-networks/host-network.schema.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
+import type { HostDisk } from '../disks/disk.schema.ts'
 import type { Pool } from '../storage.schema.ts'
 
 const passphrase = 'open sesame at night'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { HostDisk } from '../../host/disks/disk.schema.ts'
+import type { HostDisk } from '../disks/disk.schema.ts'
 import type { HostVolumeGroup } from '../types/lvm-thin/volume-group.schema.ts'
 import type { PoolSource } from '../types/source.schema.ts'
 import { locatePool, storageKeyOf } from './restore.rules.ts'

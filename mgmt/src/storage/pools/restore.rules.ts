@@ -1,4 +1,4 @@
-import type { HostDisk } from '../../host/disks/disk.schema.ts'
+import type { HostDisk } from '../disks/disk.schema.ts'
 import { formerPoolOf } from '../encryption/source.rules.ts'
 import type { DiskSource } from '../types/disk/source.schema.ts'
 import { placeOf } from '../types/lvm-thin/lvm-thin.rules.ts'

@@ -1,5 +1,5 @@
-import { AUDIT_MS, timeOfCheckpoint } from '../../vms/backup/driver/tracking.rules.ts'
 import type { Space } from '../storage.driver.ts'
+import { AUDIT_MS, timeOfCheckpoint } from './checkpoint.rules.ts'
 
 /** Below the 80 % at which a pool raises an alert, and LVM refuses new volumes. */
 export const MAX_USED_PERCENT = 75

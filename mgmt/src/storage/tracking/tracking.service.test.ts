@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import { testStorage } from '../../testing/storage.ts'
-import { checkpointName } from '../../vms/backup/driver/tracking.rules.ts'
 import type { TrackingDriver, TrackingSnapshot } from '../storage.driver.ts'
+import { checkpointName } from './checkpoint.rules.ts'
 
 const DAY = 86_400_000
 const { signal } = new AbortController()

@@ -3,11 +3,11 @@ import type { Requestor } from '../../core/api/ports.ts'
 import { checkLoss } from '../../core/loss/check-loss.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import { copyOfVolume } from '../../protection/intent.rules.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import { type DiskFile, hasFiles } from '../storage.driver.ts'
 import { checkCloneSize, checkNewVolume, notReady } from '../storage.rules.ts'
 import type { VolumeClone } from '../storage.schema.ts'
+import { copyOfVolume } from './intent.rules.ts'
 import { undoVolume } from './volume.undo.ts'
 
 export interface VolumeClones {

@@ -1,7 +1,7 @@
+import type { BackedUpVm, VmRestore, VmRestorePreview } from '../../backups/catalog/restore.schema.ts'
 import type { BackupResult } from '../../backups/repository.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { BackedUpVm, VmRestore, VmRestorePreview } from './restore.schema.ts'
 
 /** A backup on a target. */
 export interface BackupRef {

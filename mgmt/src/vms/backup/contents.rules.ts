@@ -1,12 +1,12 @@
 import { z } from 'zod'
+import { diskName } from '../../backups/catalog/disk-name.rules.ts'
 import { Id, Name } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
-import { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
-import { FolderName } from '../folders/folder.schema.ts'
+import { FolderName } from '../../model/folders/folder.schema.ts'
+import { Provisioning } from '../../model/vms/provisioning.schema.ts'
+import { VmConfig } from '../../model/vms/vm.schema.ts'
 import { Layout } from '../layout/layout.schema.ts'
-import { VmConfig } from '../vm.schema.ts'
-import { diskName } from './disk-name.rules.ts'
 import { Origin } from './origin.schema.ts'
 
 const SavedPool = z.strictObject({

@@ -1,5 +1,6 @@
 import { BlockMap } from '../../core/lib/block-map.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { storesBitmaps } from '../../storage/tracking/checkpoint.rules.ts'
 import type { FileInPool } from '../../storage/tracking/tracking.port.ts'
 import type { VolumeDisk } from '../context/vm.disks.ts'
 import { diskOf } from '../context/vm.disks.ts'
@@ -7,7 +8,6 @@ import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { messageOf } from './backup.context.ts'
 import { type Checkpoint, checkpointStore } from './checkpoint.store.ts'
-import { storesBitmaps } from './driver/tracking.rules.ts'
 
 /** Takes the changed block tracking of a volume along to another pool. Neither step rejects. */
 export interface Handover {

@@ -1,3 +1,5 @@
+import { diskName } from '../../backups/catalog/disk-name.rules.ts'
+import type { VmRestore } from '../../backups/catalog/restore.schema.ts'
 import { failure } from '../../backups/engine/failure.rules.ts'
 import type { RepositoryPort } from '../../backups/repository.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
@@ -16,14 +18,12 @@ import type { BackupRef, VmBackupPort } from './backup.port.ts'
 import { checkpointStore } from './checkpoint.store.ts'
 import { volumeIn } from './contents.rules.ts'
 import { readContents } from './contents.ts'
-import { diskName } from './disk-name.rules.ts'
 import { planAsNew } from './restore/as-new.ts'
 import { startBootTest } from './restore/boot-test.ts'
 import { exportedVms, startExport, stopExport } from './restore/exports.ts'
 import { finishReplacement, planInPlace, replacementJournal } from './restore/in-place.ts'
 import { continueRestore, linksOf } from './restore/instant.ts'
 import { networkFor } from './restore/settings.ts'
-import type { VmRestore } from './restore.schema.ts'
 
 export interface VmBackups extends VmBackupPort {
   /** For the parts that build on backups and restores. */

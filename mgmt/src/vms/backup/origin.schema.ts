@@ -2,9 +2,9 @@ import { z } from 'zod'
 import { NameServer4 } from '../../core/api/address.schema.ts'
 import { Id } from '../../core/api/common.schema.ts'
 import { contains, isAddress, isSubnet, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
-import { CLOUD_INIT_LIMITS } from '../cloud-init/cloud-init.rules.ts'
-import { LIMITS } from '../hardware/limits.rules.ts'
-import { SnapshotSchedule } from '../schedule/schedule.schema.ts'
+import { CLOUD_INIT_LIMITS } from '../../model/guest/cloud-init.rules.ts'
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
+import { SnapshotSchedule } from '../../model/schedules/schedule.schema.ts'
 
 export const MAX_LEFT_BEHIND = 20
 export const MAX_ORIGIN_TEXT = 130

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { VmClone } from '../vm.schema.ts'
+import type { VmClone } from '../../model/vms/vm.schema.ts'
 import { adaptersOfClones, consecutiveAddresses, fixedAddresses, networksOfClones } from './clone.rules.ts'
 
 const network = { addresses: ['192.0.2.10/24'], gateways: ['192.0.2.1'], nameServers: [] }

@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { contains, formatAddress, isSubnet, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import type { VmClone } from '../../model/vms/vm.schema.ts'
 import type { AdapterNetwork as Network } from '../cloud-init/networks.rules.ts'
-import type { VmClone } from '../vm.schema.ts'
 
 /** Addresses of clones. Pure, and shared with the UI. */
 

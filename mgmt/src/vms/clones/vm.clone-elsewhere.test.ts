@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
+import { VmClone } from '../../model/vms/vm.schema.ts'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import { deathAt } from '../../testing/death.ts'
 import { twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
-import { VmClone } from '../vm.schema.ts'
 
 test.each([
   { where: 'in the shared pool', isItsPool: false, linked: false },

@@ -1,11 +1,11 @@
 import { readdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { expect, test } from 'vitest'
+import { NewDisk } from '../../model/vms/device-config.schema.ts'
+import { VmClone, VmUpdate } from '../../model/vms/vm.schema.ts'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import { BY, testVms } from '../../testing/vms.ts'
-import { NewDisk } from '../devices/device-config.schema.ts'
 import { SnapshotCreate } from '../snapshots/snapshot.schema.ts'
-import { VmClone, VmUpdate } from '../vm.schema.ts'
 
 async function original() {
   const t = await testVms()

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { z } from 'zod'
+import { CloudInitInput, StoredCloudInit } from '../../model/guest/cloud-init.schema.ts'
 import { CLOUD_INIT } from '../../testing/domain-spec.ts'
 import { kindPrefix } from '../../testing/keys.ts'
 import { sshKeyOf } from '../../testing/ssh-keys.ts'
 import { NETWORK_ID, testVms } from '../../testing/vms.ts'
-import { CloudInitInput, StoredCloudInit } from './cloud-init.schema.ts'
 import { shownCloudInit, withAccess } from './cloud-init.ts'
 import { seedFiles } from './seed.rules.ts'
 

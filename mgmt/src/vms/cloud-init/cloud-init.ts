@@ -2,12 +2,17 @@ import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { InProject } from '../../core/api/project-id.ts'
+import { hostNameFrom } from '../../model/guest/cloud-init.rules.ts'
+import type { CloudInit, CloudInitInput, GuestAccess, StoredCloudInit } from '../../model/guest/cloud-init.schema.ts'
+import {
+  ignitionProblem,
+  ineffectiveSetting,
+  type RawFormat,
+  rawFormatOf,
+} from '../../model/guest/raw-user-data.rules.ts'
+import { sshKeysOf, storedSshKeys } from '../../model/guest/ssh-key.rules.ts'
 import type { VmDriver } from '../vm.driver.ts'
-import { hostNameFrom } from './cloud-init.rules.ts'
-import type { CloudInit, CloudInitInput, GuestAccess, StoredCloudInit } from './cloud-init.schema.ts'
 import { withNetworks } from './networks.rules.ts'
-import { ignitionProblem, ineffectiveSetting, type RawFormat, rawFormatOf } from './raw-user-data.rules.ts'
-import { sshKeysOf, storedSshKeys } from './ssh-key.rules.ts'
 import { userDataParser } from './user-data.parser.ts'
 
 /** Refuses a value like the validation of a schema would. */

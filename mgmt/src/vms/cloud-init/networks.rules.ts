@@ -1,4 +1,4 @@
-import type { StoredCloudInit } from './cloud-init.schema.ts'
+import type { StoredCloudInit } from '../../model/guest/cloud-init.schema.ts'
 
 /** Fixed addresses of an adapter; null for DHCP. */
 export type AdapterNetwork = StoredCloudInit['network']

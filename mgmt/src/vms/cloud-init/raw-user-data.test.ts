@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
+import { CloudInitInput } from '../../model/guest/cloud-init.schema.ts'
+import { rawFormatOf } from '../../model/guest/raw-user-data.rules.ts'
 import { CLOUD_INIT } from '../../testing/domain-spec.ts'
 import { sshKeyOf } from '../../testing/ssh-keys.ts'
 import { testVms } from '../../testing/vms.ts'
-import { CloudInitInput } from './cloud-init.schema.ts'
 import { withAccess } from './cloud-init.ts'
-import { rawFormatOf } from './raw-user-data.rules.ts'
 import { seedFiles } from './seed.rules.ts'
 
 const TALOS = 'version: v1alpha1 # Grüße\nmachine:\n  type: worker\n---\napiVersion: v1alpha1\nkind: HostnameConfig'

@@ -2,9 +2,9 @@ import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import type { StoredCloudInit } from '../../model/guest/cloud-init.schema.ts'
 import { exec } from '../../system/exec.ts'
 import { CLOUD_INIT } from '../../testing/domain-spec.ts'
-import type { StoredCloudInit } from './cloud-init.schema.ts'
 import { seedFiles } from './seed.rules.ts'
 
 const VM = '01890000-0000-7000-8000-000000000001'

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { defineParser } from '../../core/parsers/parser.ts'
-import type { VmConfig } from '../vm.schema.ts'
-import type { StoredCloudInit } from './cloud-init.schema.ts'
+import type { StoredCloudInit } from '../../model/guest/cloud-init.schema.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { seedFiles } from './seed.rules.ts'
 import { userDataProblem } from './user-data/user-data.parse.ts'
 

@@ -1,6 +1,6 @@
 import { type Duplex, duplexPair } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
-import { type Holder, SYSTEM } from '../../core/shares/share.rules.ts'
+import { type Consumer, SYSTEM } from '../../core/shares/share.rules.ts'
 import { createShares } from '../../core/shares/shares.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import { REPLAY_BYTES } from './replay.ts'
@@ -12,7 +12,7 @@ export const CONSOLES = { total: 320, reserve: 64, perProject: 64, perUser: 32 }
 
 /** Consoles for several clients: each has its own screen connection, and all share the serial port of a VM. */
 export interface ConsoleSessions {
-  open(id: string, which: 'vnc' | 'serial', signal: AbortSignal, holder?: Holder): Promise<Duplex>
+  open(id: string, which: 'vnc' | 'serial', signal: AbortSignal, consumer?: Consumer): Promise<Duplex>
   close(): void
 }
 
@@ -102,8 +102,8 @@ export function createConsoleSessions(driver: Pick<VmDriver, 'openConsole'>, lim
   }
 
   return {
-    async open(id, which, signal, holder = SYSTEM) {
-      const leave = shares.take(holder)
+    async open(id, which, signal, consumer = SYSTEM) {
+      const leave = shares.take(consumer)
       if (leave === undefined) throw new ApiError('unavailable', 'Too many consoles are open. Close some first.')
       const either = AbortSignal.any([signal, closing.signal])
       try {

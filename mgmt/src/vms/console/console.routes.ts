@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import type { WebSocket } from 'ws'
 import { z } from 'zod'
-import { holderOf } from '../../core/api/access.ts'
+import { consumerOf } from '../../core/api/access.ts'
 import { Id } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Routes } from '../../core/api/http.ts'
@@ -34,7 +34,7 @@ export function consoleRoutes(service: VmService): Routes {
     socket.once('close', () => closed.abort())
     socket.on('error', () => closed.abort())
     try {
-      const stream = await service.openConsole(id, which, closed.signal, holderOf(request))
+      const stream = await service.openConsole(id, which, closed.signal, consumerOf(request))
       if (closed.signal.aborted) return void stream.destroy()
       socket.off('message', keepEarly)
       for (const data of early) stream.write(data)

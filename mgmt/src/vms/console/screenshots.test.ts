@@ -26,5 +26,5 @@ test('a user with many VMs leaves screenshots for other projects and for adminis
   const member = (user: string) => ({ user, projectIds: [user], isAdministrator: false })
   for (let index = 0; index < SCREENSHOTS.perUser; index++) void screenshot(`vm-${index}`, member('ana'))
   await expect(screenshot('other', member('ana'))).rejects.toMatchObject({ code: 'unavailable' })
-  for (const holder of [member('zoe'), undefined]) expect(String(await screenshot('other', holder))).toBe('picture')
+  for (const consumer of [member('zoe'), undefined]) expect(String(await screenshot('other', consumer))).toBe('picture')
 })

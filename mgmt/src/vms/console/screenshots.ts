@@ -1,5 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { type Holder, SYSTEM } from '../../core/shares/share.rules.ts'
+import { type Consumer, SYSTEM } from '../../core/shares/share.rules.ts'
 import { createShares } from '../../core/shares/shares.ts'
 import type { VmDriver } from '../vm.driver.ts'
 
@@ -10,10 +10,10 @@ export const SCREENSHOTS = { total: 20, reserve: 4, perProject: 8, perUser: 4 }
 export function createScreenshots(driver: Pick<VmDriver, 'screenshot'>) {
   const taking = new Map<string, Promise<Buffer>>()
   const shares = createShares(SCREENSHOTS)
-  return async (id: string, holder: Holder = SYSTEM): Promise<Buffer> => {
+  return async (id: string, consumer: Consumer = SYSTEM): Promise<Buffer> => {
     const existing = taking.get(id)
     if (existing !== undefined) return await existing
-    const release = shares.take(holder)
+    const release = shares.take(consumer)
     if (release === undefined) {
       throw new ApiError('unavailable', 'Too many screenshots are being taken. Try again in a moment.')
     }

@@ -13,13 +13,13 @@ import {
   judgeShortage,
   type MemoryVerdict,
   promisedMiB,
-} from '../../host/memory/ledger.rules.ts'
+} from '../../host/memory/budget.rules.ts'
 import type { MemoryPort } from '../../host/memory/memory.port.ts'
 import type { KilledVm } from '../../host/memory/memory.schema.ts'
 import type { HostPort } from '../../host/overview/host.port.ts'
+import { largerOf } from '../../model/resource-pools/held-size.rules.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import type { PlannedVm } from '../power/start.rules.ts'
-import { largerOf } from '../resource-pools/held-size.rules.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import type { VmObserver } from '../vm.observer.ts'
 import type { MemoryUsagePort } from '../vm.port.ts'
@@ -27,7 +27,7 @@ import type { VmRecords } from '../vm.store.ts'
 
 const KILLS_SHOWN_MS = 24 * 3_600_000
 
-/** The memory ledger on the host itself, which also knows the VMs that are about to take memory. */
+/** The memory budget on the host itself, which also knows the VMs that are about to take memory. */
 export interface MemoryClaims extends MemoryUsagePort {
   /** What running `vm` with its config, after `earlier`, would do to the budget of its host. */
   judge(vm: PlannedVm, earlier?: readonly PlannedVm[]): Promise<MemoryVerdict | undefined>

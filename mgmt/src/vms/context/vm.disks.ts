@@ -1,5 +1,5 @@
+import { diskName } from '../../backups/catalog/disk-name.rules.ts'
 import { notFound } from '../../core/api/errors.ts'
-import { diskName } from '../backup/disk-name.rules.ts'
 import type { BackupDisk } from '../backup/driver/backup.driver.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'

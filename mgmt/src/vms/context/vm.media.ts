@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { ImagePort } from '../../storage/storage.port.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { StepTools } from './vm.tools.ts'
 

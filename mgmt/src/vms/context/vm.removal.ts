@@ -1,9 +1,9 @@
 import type { Core } from '../../core/api/ports.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { VolumePort } from '../../storage/storage.port.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmDriver } from '../vm.driver.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import type { VmRecords } from '../vm.store.ts'
 import type { SpecOf } from './vm.spec.ts'
 

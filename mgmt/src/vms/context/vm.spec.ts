@@ -1,10 +1,10 @@
+import { withoutCeiling } from '../../model/hardware/lowest-limits.rules.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
 import { candidateOf } from '../../network/security/membership.rules.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import { busOf, modelOf } from '../devices/devices.rules.ts'
-import { withoutCeiling } from '../hardware/lowest-limits.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 export type SpecOf = (

@@ -1,4 +1,4 @@
-import { hostNameFrom } from '../cloud-init/cloud-init.rules.ts'
+import { hostNameFrom } from '../../model/guest/cloud-init.rules.ts'
 
 /** Names of clones. Pure, and shared with the UI. */
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
+import { VmClone, VmUpdate } from '../../model/vms/vm.schema.ts'
 import { kindPrefix } from '../../testing/keys.ts'
 import { sshKeyOf } from '../../testing/ssh-keys.ts'
 import { BY, type TestVmsOptions, testVms } from '../../testing/vms.ts'
 import type { AgentCommand } from '../vm.driver.ts'
-import { VmClone, VmUpdate } from '../vm.schema.ts'
 
 const KEY = sshKeyOf('ada')
 

@@ -2,12 +2,12 @@ import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import { retry } from '../../core/lib/retry.ts'
 import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import type { Ask } from '../guest/agent.ts'
 import { runInGuest } from '../guest/guest.run.ts'
 import { isOff, powerCycle, SHUTDOWN_MS } from '../power/vm.power.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import { customisationScript } from './script.rules.ts'
 
 type Context = PowerContext & Pick<VmContext, 'own' | 'follow' | 'hooks' | 'customisationProblems'>

@@ -1,9 +1,9 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { storedSshKeys } from '../cloud-init/ssh-key.rules.ts'
+import type { StoredCustomisation } from '../../model/guest/customisation.schema.ts'
+import { storedSshKeys } from '../../model/guest/ssh-key.rules.ts'
+import type { VmClone, VmConfig } from '../../model/vms/vm.schema.ts'
 import type { VmContext } from '../vm.context.ts'
-import type { VmClone, VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
-import type { StoredCustomisation } from './customisation.schema.ts'
 
 /** What the guest agent has to set in one clone. */
 export type Customise = (hostName: string, nics: VmConfig['nics']) => StoredCustomisation

@@ -2,8 +2,8 @@ import { chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
+import type { StoredCustomisation } from '../../model/guest/customisation.schema.ts'
 import { exec } from '../../system/exec.ts'
-import type { StoredCustomisation } from './customisation.schema.ts'
 import { customisationScript } from './script.rules.ts'
 
 /** Programs of a guest. They work in the folder ROOT, and `useradd` notes that it was called. */

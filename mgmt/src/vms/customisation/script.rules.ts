@@ -1,6 +1,6 @@
-import { sshKeysOf } from '../cloud-init/ssh-key.rules.ts'
+import type { StoredCustomisation } from '../../model/guest/customisation.schema.ts'
+import { sshKeysOf } from '../../model/guest/ssh-key.rules.ts'
 import { RENEW_MACHINE_ID } from '../guest/machine-id.rules.ts'
-import type { StoredCustomisation } from './customisation.schema.ts'
 
 const quoted = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`
 

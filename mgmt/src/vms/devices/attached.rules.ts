@@ -1,4 +1,4 @@
-import type { VmDisk } from './device-config.schema.ts'
+import type { VmDisk } from '../../model/vms/device-config.schema.ts'
 
 /** Whether a volume belongs to its VM, or was only attached to it. Pure. */
 

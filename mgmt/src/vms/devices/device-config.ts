@@ -1,16 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
-import type { ClaimingVm } from '../../network/overlay/claims.rules.ts'
-import { newMac } from '../context/vm.checks.ts'
-import { burstProblem } from '../hardware/hardware.rules.ts'
-import type { DiskLimits } from '../hardware/hardware.schema.ts'
-import { underCeilingOf } from '../hardware/lowest-limits.rules.ts'
-import type { VmContext } from '../vm.context.ts'
-import type { VmVerb } from '../vm.rules.ts'
-import type { VmConfig, VmShownConfig } from '../vm.schema.ts'
-import type { StoredVm } from '../vm.store.ts'
-import { shownVolume } from '../vm.view.ts'
+import type { DiskLimits } from '../../model/hardware/hardware.schema.ts'
+import { underCeilingOf } from '../../model/hardware/lowest-limits.rules.ts'
 import type {
   NewDisk,
   NewNic,
@@ -20,7 +12,15 @@ import type {
   VmNic,
   VmNicEntry,
   VmNicUpdate,
-} from './device-config.schema.ts'
+} from '../../model/vms/device-config.schema.ts'
+import type { VmConfig, VmShownConfig } from '../../model/vms/vm.schema.ts'
+import type { ClaimingVm } from '../../network/overlay/claims.rules.ts'
+import { newMac } from '../context/vm.checks.ts'
+import { burstProblem } from '../hardware/hardware.rules.ts'
+import type { VmContext } from '../vm.context.ts'
+import type { VmVerb } from '../vm.rules.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { shownVolume } from '../vm.view.ts'
 import { busOf, modelOf, storedModel, withBus, withModel } from './devices.rules.ts'
 
 type Noun = 'disk' | 'network adapter'

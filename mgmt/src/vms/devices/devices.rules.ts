@@ -1,5 +1,5 @@
-import { LIMITS } from '../hardware/limits.rules.ts'
-import type { DiskBus, NicModel, StoredBus, StoredModel } from './devices.schema.ts'
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
+import type { DiskBus, NicModel, StoredBus, StoredModel } from '../../model/vms/devices.schema.ts'
 
 /** Disk buses and adapter models. Pure, and shared with the UI. */
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
+import { VmClone } from '../../model/vms/vm.schema.ts'
 import { recordKey } from '../../testing/keys.ts'
 import { BY, NETWORK_ID, testVms, wanted } from '../../testing/vms.ts'
 import { whyNotWhileRunning } from '../migration/migration.rules.ts'
 import { SnapshotCreate } from '../snapshots/snapshot.schema.ts'
-import { VmClone } from '../vm.schema.ts'
 
 const BIOS_UUID = '564d1c2a-7f3b-09e4-d1a0-5c6b7e8f9a0b'
 const disks = (...buses: string[]) => buses.map(bus => ({ sizeGiB: 1, bus }))

@@ -1,6 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto'
-import type { VmConfig } from '../vm.schema.ts'
-import type { Identity } from './devices.schema.ts'
+import type { Identity } from '../../model/vms/devices.schema.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 
 /** The generation ID tells a guest that it was copied or reverted, so that it does not reuse identifiers or keys. */
 export const newGeneration = (): Pick<VmConfig, 'generationId'> => ({ generationId: randomUUID() })

@@ -1,6 +1,6 @@
-import type { VmDisk } from './device-config.schema.ts'
+import type { VmDisk } from '../../model/vms/device-config.schema.ts'
+import type { DiskBus } from '../../model/vms/devices.schema.ts'
 import { busOf } from './devices.rules.ts'
-import type { DiskBus } from './devices.schema.ts'
 
 /** Only SCSI has room for a longer serial number. */
 const SHORT_LENGTH = 20

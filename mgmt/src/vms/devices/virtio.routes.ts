@@ -1,6 +1,6 @@
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
-import { Vm } from '../vm.schema.ts'
+import { Vm } from '../../model/vms/vm.schema.ts'
 import type { DeviceService } from './device.service.ts'
 import { VirtioPrepare, VirtioUndo } from './virtio.schema.ts'
 

@@ -1,5 +1,5 @@
+import type { DiskBus, NicModel } from '../../model/vms/devices.schema.ts'
 import { BUSES } from './devices.rules.ts'
-import type { DiskBus, NicModel } from './devices.schema.ts'
 
 /** Switching a VM to VirtIO devices. Pure, and shared with the UI. */
 

@@ -6,10 +6,14 @@ import { checkLoss } from '../../core/loss/check-loss.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import { dataOfVm, inPool, withConfig } from '../../protection/intent.rules.ts'
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
+import type { NewDisk, NewNic, VmDiskUpdate, VmNicUpdate } from '../../model/vms/device-config.schema.ts'
+import type { DiskBus } from '../../model/vms/devices.schema.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
+import { inPool } from '../../storage/volumes/intent.rules.ts'
 import { networksOf, withNetworks } from '../cloud-init/networks.rules.ts'
 import { startLockOf } from '../context/vm.locks.ts'
-import { LIMITS } from '../hardware/limits.rules.ts'
+import { dataOfVm, withConfig } from '../intent.rules.ts'
 import { poolForNewDisk } from '../lifecycle/vm.default-pool.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
 import { refuseOriginal } from '../lifecycle/vm.original.ts'
@@ -19,9 +23,7 @@ import { runSteps } from '../lifecycle/vm.steps.ts'
 import { withCeilings, withDiskCeiling } from '../restrictions/ceilings.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import { volumeName } from '../vm.rules.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
-import type { NewDisk, NewNic, VmDiskUpdate, VmNicUpdate } from './device-config.schema.ts'
 import {
   changedDisk,
   changedNic,
@@ -32,7 +34,6 @@ import {
   newNic,
 } from './device-config.ts'
 import { busOf, whyNoHotPlug } from './devices.rules.ts'
-import type { DiskBus } from './devices.schema.ts'
 
 type Context = VmBasics & Pick<VmContext, 'checks' | 'view' | 'presets' | 'assertCan' | 'task' | 'edit'>
 

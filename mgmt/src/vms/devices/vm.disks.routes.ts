@@ -3,9 +3,9 @@ import { Id } from '../../core/api/common.schema.ts'
 import { open } from '../../core/api/field-marks.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
-import { Vm, VmMoveDisks } from '../vm.schema.ts'
+import { NewDisk, VmDiskUpdate } from '../../model/vms/device-config.schema.ts'
+import { Vm, VmMoveDisks } from '../../model/vms/vm.schema.ts'
 import type { VmService } from '../vm.service.ts'
-import { NewDisk, VmDiskUpdate } from './device-config.schema.ts'
 
 const DiskParams = z.strictObject({ id: Id, diskId: Id })
 const DiskDeleteQuery = z.strictObject({

@@ -1,10 +1,10 @@
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskControl } from '../../core/tasks/task-engine.ts'
+import type { VmUpdate } from '../../model/vms/vm.schema.ts'
 import { DRIVES, type Drive } from '../context/vm.media.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
-import type { VmUpdate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 type Context = VmBasics &

@@ -1,5 +1,5 @@
+import { attribute, el, elements, find, parseXml, put, writeXml } from '../../core/lib/xml.ts'
 import { BOOT_MENU_SECONDS } from '../power/boot-once.rules.ts'
-import { attribute, el, elements, find, parseXml, put, writeXml } from './el.ts'
 import { alias, aliasOf } from './spec.ts'
 
 export function withBootMenu(xml: string): string {

@@ -1,3 +1,4 @@
+import { type El, el, elements, writeXml } from '../../core/lib/xml.ts'
 import { withPresets } from '../hardware/hardware.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
 import { setAddressBits } from './address-bits.ts'
@@ -11,7 +12,6 @@ import {
   seedElement,
   serialElement,
 } from './devices.ts'
-import { type El, el, elements, writeXml } from './el.ts'
 import { setIdentity } from './identity.ts'
 import { setIgnition } from './ignition.ts'
 import { ioThreadsElement, onIoThreads, setIoThreads } from './io-threads.ts'

@@ -1,6 +1,6 @@
-import type { DiskBus } from '../devices/devices.schema.ts'
+import { attribute, type El, el, elements, find, remove } from '../../core/lib/xml.ts'
+import type { DiskBus } from '../../model/vms/devices.schema.ts'
 import { driveAddress } from './devices.ts'
-import { attribute, type El, el, elements, find, remove } from './el.ts'
 import { isNvme, NVME_TARGET, setNvmeDisks } from './nvme.ts'
 import { alias, aliasOf, type Disk } from './spec.ts'
 

@@ -1,5 +1,5 @@
-import { enablingOrder, nodeCount, pinsOf } from '../hardware/cpu-layout.rules.ts'
-import { attribute, type El, el, elements, find, put, remove, text } from './el.ts'
+import { attribute, type El, el, elements, find, put, remove, text } from '../../core/lib/xml.ts'
+import { enablingOrder, nodeCount, pinsOf } from '../../model/hardware/cpu-layout.rules.ts'
 import { diskQueueDrivers } from './io-threads.ts'
 import { optionsIn } from './options.ts'
 import { memoryOf } from './parse.ts'

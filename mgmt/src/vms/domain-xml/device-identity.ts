@@ -1,6 +1,6 @@
+import { attribute, type El, el, elements, find, put } from '../../core/lib/xml.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { serialOf } from '../devices/serial.rules.ts'
-import type { VmConfig } from '../vm.schema.ts'
-import { attribute, type El, el, elements, find, put } from './el.ts'
 import { putQemuElement, qemuElements } from './qemu-namespace.ts'
 import { alias, aliasOf } from './spec.ts'
 

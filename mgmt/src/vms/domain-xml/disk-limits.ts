@@ -1,5 +1,5 @@
-import type { DiskLimits } from '../hardware/hardware.schema.ts'
-import { type El, el, find, text } from './el.ts'
+import { type El, el, find, text } from '../../core/lib/xml.ts'
+import type { DiskLimits } from '../../model/hardware/hardware.schema.ts'
 
 const MIB = 2 ** 20
 

@@ -1,4 +1,4 @@
-import { attribute, type El, find } from './el.ts'
+import { attribute, type El, find } from '../../core/lib/xml.ts'
 import type { Disk } from './spec.ts'
 
 type Attributes = Readonly<Record<string, string>>

@@ -1,4 +1,4 @@
-import { attribute, type El, el, find } from './el.ts'
+import { attribute, type El, el, find } from '../../core/lib/xml.ts'
 import { showsVtx } from './nesting.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { type El, el, elements, find, put } from './el.ts'
+import { type El, el, elements, find, put } from '../../core/lib/xml.ts'
 import { memoryOf } from './parse.ts'
 import { recordedOptions } from './recorded-options.ts'
 

@@ -1,6 +1,6 @@
-import type { VmConfig } from '../vm.schema.ts'
+import { attribute, type El, el, elements, find, put, remove } from '../../core/lib/xml.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { setDeviceIdentity } from './device-identity.ts'
-import { attribute, type El, el, elements, find, put, remove } from './el.ts'
 import { putQemuElement, qemuElements } from './qemu-namespace.ts'
 
 const UUID_OPTION = 'type=1,uuid='

@@ -1,6 +1,6 @@
-import { usesIgnition } from '../cloud-init/raw-user-data.rules.ts'
+import { attribute, type El, el, elements, remove } from '../../core/lib/xml.ts'
+import { usesIgnition } from '../../model/guest/raw-user-data.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
-import { attribute, type El, el, elements, remove } from './el.ts'
 import { files } from './spec.ts'
 
 /** Where Fedora CoreOS and Flatcar look for their config in QEMU's firmware configuration device. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
+import { attribute, elements, find, parseXml } from '../../core/lib/xml.ts'
 import { testSpec } from '../../testing/domain-spec.ts'
 import { buildDomain } from './build.ts'
-import { attribute, elements, find, parseXml } from './el.ts'
 import { patchDomain } from './patch.ts'
 
 const withoutDisks = buildDomain(testSpec({}, { disks: [] }))

@@ -1,4 +1,4 @@
-import { attribute, type El, el, elements, find, put, remove, text } from './el.ts'
+import { attribute, type El, el, elements, find, put, remove, text } from '../../core/lib/xml.ts'
 import { alias, aliasOf } from './spec.ts'
 
 /**

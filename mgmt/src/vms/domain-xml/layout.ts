@@ -1,7 +1,7 @@
+import { attribute, type El, el, elements, find, put } from '../../core/lib/xml.ts'
 import type { Layout, Place } from '../layout/layout.schema.ts'
 import { busIn } from './controllers.ts'
 import { driveAddress, takeTarget } from './devices.ts'
-import { attribute, type El, el, elements, find, put } from './el.ts'
 import { portElement } from './ports.ts'
 import { aliasOf, type Disk } from './spec.ts'
 

@@ -1,7 +1,7 @@
-import type { ClusterCpu } from '../hardware/cluster-cpu.rules.ts'
+import { type El, el } from '../../core/lib/xml.ts'
+import type { ClusterCpu } from '../../model/hardware/cluster-cpu.rules.ts'
 import { GUESTS } from '../hardware/guest-os.rules.ts'
 import { withPresets } from '../hardware/hardware.rules.ts'
-import { type El, el } from './el.ts'
 import { cpuModelElement } from './options.ts'
 import { files, type Hardware, METADATA_NAMESPACE } from './spec.ts'
 

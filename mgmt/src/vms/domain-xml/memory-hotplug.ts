@@ -1,5 +1,5 @@
-import { nodeCount } from '../hardware/cpu-layout.rules.ts'
-import { attribute, type El, el, elements, find, parseXml, put, remove, text, writeXml } from './el.ts'
+import { attribute, type El, el, elements, find, parseXml, put, remove, text, writeXml } from '../../core/lib/xml.ts'
+import { nodeCount } from '../../model/hardware/cpu-layout.rules.ts'
 import { optionsIn } from './options.ts'
 import { memoryOf } from './parse.ts'
 import { type Hardware, ownMetadata } from './spec.ts'

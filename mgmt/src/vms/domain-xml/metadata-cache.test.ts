@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
+import { diskCacheBytes } from '../../model/hardware/metadata-cache.rules.ts'
 import { testSpec } from '../../testing/domain-spec.ts'
 import { buildDomain } from './build.ts'
-import { diskCacheBytes } from './metadata-cache.rules.ts'
 import type { ChainFile } from './metadata-cache.ts'
 import { patchDomain, withChains, withFiles, withoutChains } from './patch.ts'
 import { openDisks } from './targets.ts'

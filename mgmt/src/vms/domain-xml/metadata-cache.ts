@@ -1,6 +1,6 @@
+import { type El, el, find, put, remove } from '../../core/lib/xml.ts'
+import { type CachedFile, DEFAULT_CACHE_BYTES, fileCacheBytes } from '../../model/hardware/metadata-cache.rules.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
-import { type El, el, find, put, remove } from './el.ts'
-import { type CachedFile, DEFAULT_CACHE_BYTES, fileCacheBytes } from './metadata-cache.rules.ts'
 import { diskType, sourceElement } from './source.ts'
 
 /**

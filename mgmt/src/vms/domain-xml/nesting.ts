@@ -1,4 +1,4 @@
-import { attribute, type El, el, elements, find, remove } from './el.ts'
+import { attribute, type El, el, elements, find, remove } from '../../core/lib/xml.ts'
 import { recordedOptions } from './recorded-options.ts'
 
 /** VT-x and AMD-V, and the parts of them that libvirt names. */

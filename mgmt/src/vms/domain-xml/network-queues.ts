@@ -1,4 +1,4 @@
-import { attribute, type El, el, elements, find, put } from './el.ts'
+import { attribute, type El, el, elements, find, put } from '../../core/lib/xml.ts'
 import { recordedOptions } from './recorded-options.ts'
 import { alias, aliasOf } from './spec.ts'
 

@@ -1,4 +1,4 @@
-import { attribute, type El, el, elements, find } from './el.ts'
+import { attribute, type El, el, elements, find } from '../../core/lib/xml.ts'
 import { putQemuElement, qemuElements } from './qemu-namespace.ts'
 import { alias, aliasOf } from './spec.ts'
 

@@ -1,4 +1,4 @@
-import { attribute, type El, el, find, put } from './el.ts'
+import { attribute, type El, el, find, put } from '../../core/lib/xml.ts'
 import { putQemuElement, qemuElements } from './qemu-namespace.ts'
 
 /** libvirt has no element that enables these, so they are set as properties of every CPU. */

@@ -1,5 +1,5 @@
-import { isOwnPartition } from '../resource-pools/tree.rules.ts'
-import { type El, el, find, put, text } from './el.ts'
+import { type El, el, find, put, text } from '../../core/lib/xml.ts'
+import { isOwnPartition } from '../../model/resource-pools/tree.rules.ts'
 
 /** The resource partition of a domain, if it is that of a resource pool. */
 export function partitionIn(root: El): { partition?: string } {

@@ -1,3 +1,4 @@
+import { attribute, type El, el, elements, find, parseXml, put, remove, writeXml } from '../../core/lib/xml.ts'
 import { INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
 import { GUESTS } from '../hardware/guest-os.rules.ts'
 import { withPresets } from '../hardware/hardware.rules.ts'
@@ -15,7 +16,6 @@ import {
 } from './devices.ts'
 import { limitsElement } from './disk-limits.ts'
 import { isQcow2OnDevice, spaceIn } from './disk-space.ts'
-import { attribute, type El, el, elements, find, parseXml, put, remove, writeXml } from './el.ts'
 import { setIdentity } from './identity.ts'
 import { setIgnition } from './ignition.ts'
 import { onIoThreads } from './io-threads.ts'

@@ -1,4 +1,4 @@
-import { attribute, type El, el, find } from './el.ts'
+import { attribute, type El, el, find } from '../../core/lib/xml.ts'
 
 const ALIAS = 'ua-pci-'
 const PARTS = ['domain', 'bus', 'slot', 'function'] as const

@@ -1,6 +1,6 @@
-import { nodeCount } from '../hardware/cpu-layout.rules.ts'
+import { attribute, type El, el, elements, find } from '../../core/lib/xml.ts'
+import { nodeCount } from '../../model/hardware/cpu-layout.rules.ts'
 import { isOwnController } from './controllers.ts'
-import { attribute, type El, el, elements, find } from './el.ts'
 import { isOwnPci, pciOf } from './pci.ts'
 import { alias, aliasOf, type Hardware } from './spec.ts'
 

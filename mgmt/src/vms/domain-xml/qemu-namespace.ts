@@ -1,4 +1,4 @@
-import { type El, el, elements, put, remove } from './el.ts'
+import { type El, el, elements, put, remove } from '../../core/lib/xml.ts'
 
 const NAMESPACE = 'http://libvirt.org/schemas/domain/qemu/1.0'
 

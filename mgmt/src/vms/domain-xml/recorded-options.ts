@@ -1,6 +1,6 @@
+import { attribute, type El } from '../../core/lib/xml.ts'
+import { HardwareOptions } from '../../model/hardware/hardware.schema.ts'
 import { OPTION_PRESETS, type Options } from '../hardware/hardware.rules.ts'
-import { HardwareOptions } from '../hardware/hardware.schema.ts'
-import { attribute, type El } from './el.ts'
 import { ownMetadata } from './spec.ts'
 
 /**

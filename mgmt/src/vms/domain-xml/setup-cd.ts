@@ -1,6 +1,6 @@
+import { attribute, type El, elements, find, parseXml, remove, writeXml } from '../../core/lib/xml.ts'
 import type { VmSpec } from '../vm.driver.ts'
 import { driveElement, takeTarget } from './devices.ts'
-import { attribute, type El, elements, find, parseXml, remove, writeXml } from './el.ts'
 import { pathOf, setSource } from './source.ts'
 import { alias, aliasOf, files } from './spec.ts'
 

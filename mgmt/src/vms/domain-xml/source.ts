@@ -1,5 +1,5 @@
 import { isBlockDevice } from '../../core/lib/block-device.ts'
-import { attribute, type El, el, find, put, remove } from './el.ts'
+import { attribute, type El, el, find, put, remove } from '../../core/lib/xml.ts'
 
 /** Where a disk has its content: libvirt distinguishes files and block devices. */
 

@@ -1,7 +1,7 @@
+import { attribute, type El, elements, find } from '../../core/lib/xml.ts'
+import type { BootDevice, VmConfig } from '../../model/vms/vm.schema.ts'
 import { chosenOptions, type Options, withPresets } from '../hardware/hardware.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
-import type { BootDevice, VmConfig } from '../vm.schema.ts'
-import { attribute, type El, elements, find } from './el.ts'
 
 export type Disk = VmSpec['disks'][number]
 export type Nic = VmSpec['nics'][number]

@@ -1,4 +1,4 @@
-import { attribute, type El, elements, find, remove } from './el.ts'
+import { attribute, type El, elements, find, remove } from '../../core/lib/xml.ts'
 
 /**
  * A live migration gives the guest a new QEMU process, whose age is not its uptime. So the start time travels in the

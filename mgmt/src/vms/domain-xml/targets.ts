@@ -1,4 +1,4 @@
-import { attribute, type El, elements, find, parseXml } from './el.ts'
+import { attribute, type El, elements, find, parseXml } from '../../core/lib/xml.ts'
 import { pathOf } from './source.ts'
 
 /** Target names (`vda`) of a domain's disks, by the path of the file and by alias. */

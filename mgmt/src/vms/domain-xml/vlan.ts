@@ -1,5 +1,5 @@
+import { attribute, type El, el, elements, find } from '../../core/lib/xml.ts'
 import { formatVlanIds, type PortVlan, vlanIdsOf } from '../../network/vlan.rules.ts'
-import { attribute, type El, el, elements, find } from './el.ts'
 
 /** libvirt has no ranges: a trunk lists each of its VLANs. */
 export function vlanElement(vlan: PortVlan): El | null {

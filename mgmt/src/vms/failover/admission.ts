@@ -2,10 +2,10 @@ import type { StartingVm } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
+import { hasReservations } from '../../model/resource-pools/admission.rules.ts'
+import { resourcePoolKind } from '../../model/resource-pools/resource-pool.kind.ts'
 import type { StartGate } from '../context/start-gate.ts'
 import type { PlannedVm } from '../power/start.rules.ts'
-import { hasReservations } from '../resource-pools/admission.rules.ts'
-import { resourcePoolKind } from '../resource-pools/resource-pool.kind.ts'
 import { type GateContext, isPortable } from './failover.context.ts'
 
 /** Decides on one start at a time, so that each counts those before it. */

@@ -1,9 +1,9 @@
-import { memberRecord } from '../../cluster/membership/member.kind.ts'
+import { deletedRecord } from '../../cluster/failover/vm-failover.kind.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
+import { memberRecord } from '../../model/members/member.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { deletedRecord } from './failover.kind.ts'
 
 /** So many deletions are remembered. The oldest are dropped in batches, so that they are rarely read. */
 const KEPT = 1_000

@@ -4,13 +4,13 @@ import type { PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Step } from '../../core/kinds/transaction.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { toMove } from '../migration/migration.rules.ts'
 import type { Obstacles } from '../obstacles/obstacles.ts'
 import type { Autostart } from '../power/vm.autostart.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
-import { vmKind } from '../vm.kind.ts'
 
 /** What decides whether a VM may start. It comes before `VmContext`, which has the gate. */
 export interface GateContext extends SuccessorPort, Pick<VmContext, 'core' | 'records' | 'driver'> {

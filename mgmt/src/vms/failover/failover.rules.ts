@@ -1,5 +1,5 @@
+import type { PowerRecord } from '../../cluster/failover/vm-failover.kind.ts'
 import { whyBoundToHost } from '../migration/migration.rules.ts'
-import type { PowerRecord } from './failover.kind.ts'
 
 /** Why a VM cannot leave a host that has failed. The next host completes or undoes the operations in progress. */
 export const whyNoFailover = whyBoundToHost

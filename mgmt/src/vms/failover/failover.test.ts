@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Condition } from '../../core/store/store.ts'
+import type { PowerState } from '../../model/vms/vm.schema.ts'
 import { StorageNotReady } from '../../storage/not-ready.rules.ts'
 import { deathAt } from '../../testing/death.ts'
 import { recordKey } from '../../testing/keys.ts'
@@ -12,7 +13,6 @@ import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import type { VmDriver } from '../vm.driver.ts'
-import type { PowerState } from '../vm.schema.ts'
 
 type Hosts = Awaited<ReturnType<typeof protectedHosts>>
 

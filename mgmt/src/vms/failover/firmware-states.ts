@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { firmwareRecord } from '../../cluster/failover/vm-failover.kind.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { changedMeanwhile, transact } from '../../core/kinds/transaction.ts'
 import { inTurnsByKey } from '../../core/lib/in-turn.ts'
@@ -7,7 +8,6 @@ import { type HostState, hostStateOf } from '../migration/migration.plan.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, unchanged } from './failover.context.ts'
-import { firmwareRecord } from './failover.kind.ts'
 
 /** A guest decides how often its state changes, and must not flood the cluster store. The usual size is 10 KiB. */
 const BYTES_PER_SECOND = 2048

@@ -1,15 +1,3 @@
-import { readKind } from '../../core/kinds/kind-reader.ts'
-import { openRecords } from '../../core/kinds/record-store.ts'
-import { transact } from '../../core/kinds/transaction.ts'
-import { allSteps } from '../../core/lib/together.ts'
-import type { Task } from '../../core/tasks/task.schema.ts'
-import { migrationStore } from '../migration/migration.store.ts'
-import { isOff } from '../power/vm.power.ts'
-import { rebootJournal } from '../power/vm.reboot.ts'
-import { vmKind } from '../vm.kind.ts'
-import type { StoredVm } from '../vm.store.ts'
-import { noteDeleted } from './deleted-vms.ts'
-import { type FailoverContext, unchanged } from './failover.context.ts'
 import {
   arrivalRecord,
   conflictRecord,
@@ -18,7 +6,19 @@ import {
   powerRecord,
   protectedRecord,
   restartRecord,
-} from './failover.kind.ts'
+} from '../../cluster/failover/vm-failover.kind.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { transact } from '../../core/kinds/transaction.ts'
+import { allSteps } from '../../core/lib/together.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
+import { migrationStore } from '../migration/migration.store.ts'
+import { isOff } from '../power/vm.power.ts'
+import { rebootJournal } from '../power/vm.reboot.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { noteDeleted } from './deleted-vms.ts'
+import { type FailoverContext, unchanged } from './failover.context.ts'
 import type { FailoverPort, LostStoragePort, RescuePort, TakeOverPreviewPort, VmAtRisk } from './failover.port.ts'
 import { createFailover } from './failover.ts'
 import { createFirmwareStates } from './firmware-states.ts'

@@ -1,9 +1,9 @@
+import { leftoverRecord } from '../../cluster/failover/vm-failover.kind.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import { incomingStore, ownerOf } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { FailoverContext } from './failover.context.ts'
-import { leftoverRecord } from './failover.kind.ts'
 
 /** What a host still has of the VMs that it lost while it was down or isolated. */
 export function createLeftovers(context: FailoverContext) {

@@ -1,10 +1,17 @@
+import {
+  conflictRecord,
+  deletedRecord,
+  disputedRecord,
+  leftoverRecord,
+  powerRecord,
+} from '../../cluster/failover/vm-failover.kind.ts'
 import { forcedQuorumRecord } from '../../cluster/membership/forced-quorum.kind.ts'
-import { memberRecord } from '../../cluster/membership/member.kind.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords, openSingleton } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
+import { memberRecord } from '../../model/members/member.kind.ts'
 import { disputedFileRecord } from '../../storage/disputed.kind.ts'
 import { poolKind, volumeKind } from '../../storage/storage.kind.ts'
 import type { StartGate } from '../context/start-gate.ts'
@@ -12,7 +19,6 @@ import { DISPUTED, IN_DISPUTE } from '../context/vm.locks.ts'
 import { ownerOf } from '../migration/migration.store.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type GateContext, isUnavailable, unchanged } from './failover.context.ts'
-import { conflictRecord, deletedRecord, disputedRecord, leftoverRecord, powerRecord } from './failover.kind.ts'
 
 export const REFUSALS = {
   noQuorum:

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { powerRecord } from '../../cluster/failover/vm-failover.kind.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
@@ -7,7 +8,6 @@ import { migrationStore, ownerOf } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type GateContext, isPortable, isUnavailable, unchanged } from './failover.context.ts'
-import { powerRecord } from './failover.kind.ts'
 import { createOwnership, REFUSALS } from './ownership.ts'
 import { noteStarted } from './restart.store.ts'
 

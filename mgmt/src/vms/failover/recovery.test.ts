@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
+import { disputedRecord } from '../../cluster/failover/vm-failover.kind.ts'
 import { markDisputedVms } from '../../cluster/records/disputed-vms.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { protectedHosts, SOON } from '../../testing/protected-hosts.ts'
 import { BY } from '../../testing/vms.ts'
-import { disputedRecord } from './failover.kind.ts'
 import type { VmRecovery } from './recovery.schema.ts'
 
 type Hosts = Awaited<ReturnType<typeof protectedHosts>>

@@ -2,9 +2,9 @@ import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simulated-hosts.ts'
-import type { Vm } from '../vm.schema.ts'
 import type { VmRecoveryPreview } from './recovery.schema.ts'
 
 const SOON = { timeout: 60_000, interval: 100 }

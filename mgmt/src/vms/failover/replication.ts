@@ -1,8 +1,8 @@
+import { protectedRecord } from '../../cluster/failover/vm-failover.kind.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, isPortable, isUnavailable } from './failover.context.ts'
-import { protectedRecord } from './failover.kind.ts'
 import type { FirmwareStates } from './firmware-states.ts'
 import type { PowerStates } from './power-states.ts'
 

@@ -1,4 +1,4 @@
-import type { Restarts } from './failover.kind.ts'
+import type { Restarts } from '../../cluster/failover/vm-failover.kind.ts'
 
 export const RESTARTS_PER_HOST = 3
 /** A VM that fails on a second host as well is at fault itself. */

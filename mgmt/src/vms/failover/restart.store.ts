@@ -1,6 +1,6 @@
+import { restartRecord } from '../../cluster/failover/vm-failover.kind.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
-import { restartRecord } from './failover.kind.ts'
 import { RESTARTS_PER_HOST, recent } from './restart.rules.ts'
 
 /** A VM has started, by whatever means. */

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
+import { protectedRecord, restartRecord } from '../../cluster/failover/vm-failover.kind.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { protectedHosts, SOON } from '../../testing/protected-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import type { VmDriver } from '../vm.driver.ts'
-import { protectedRecord, restartRecord } from './failover.kind.ts'
 import { nextStep, recent } from './restart.rules.ts'
 
 type Hosts = Awaited<ReturnType<typeof protectedHosts>>

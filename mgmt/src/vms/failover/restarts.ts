@@ -1,3 +1,4 @@
+import { type Restarts, restartRecord } from '../../cluster/failover/vm-failover.kind.ts'
 import { openRecords, type Revised } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
@@ -9,7 +10,6 @@ import { startVm } from '../power/start.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, isUnavailable, unchanged } from './failover.context.ts'
-import { type Restarts, restartRecord } from './failover.kind.ts'
 import { countOn, nextStep, RESTARTS_PER_HOST, recent } from './restart.rules.ts'
 import { noteStarted } from './restart.store.ts'
 

@@ -1,4 +1,4 @@
-import type { VmConfig } from '../vm.schema.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 
 interface Ordered {
   readonly id: string

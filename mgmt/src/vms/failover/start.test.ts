@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
-import { Availability, guarded } from '../../storage/driver/pool.guard.ts'
+import { Availability, failingFast } from '../../storage/driver/pool.availability.ts'
 import { ExecError } from '../../system/exec.ts'
 import { VirshError } from '../../system/libvirt/virsh-error.ts'
 import { protectedHosts, SOON } from '../../testing/protected-hosts.ts'
@@ -12,7 +12,7 @@ function connectTo(problem: ApiError | undefined): Promise<never> {
   const presence = new Availability()
   presence.note(problem)
   const connect = () => Promise.reject(new ExecError({ command: 'qemu-img', reason: 'too slow', timedOut: true }))
-  return guarded({ connect }, presence).connect()
+  return failingFast({ connect }, presence).connect()
 }
 const fromQemu = (reason: string) => () => Promise.reject(asApiError(new VirshError('start', reason)))
 

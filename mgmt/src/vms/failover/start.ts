@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { arrivalRecord } from '../../cluster/failover/vm-failover.kind.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { pollUntil, retry } from '../../core/lib/retry.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
@@ -6,7 +7,6 @@ import { StorageNotReady } from '../../storage/not-ready.rules.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { startVm } from '../power/start.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
-import { arrivalRecord } from './failover.kind.ts'
 import { noteRelocation } from './restart.store.ts'
 import { delayAfter, delaysBefore } from './start-order.rules.ts'
 

@@ -1,6 +1,6 @@
-import { memberRecord } from '../../cluster/membership/member.kind.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { oneByOne } from '../../core/lib/together.ts'
+import { memberRecord } from '../../model/members/member.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, isUnavailable } from './failover.context.ts'
 import type { FirmwareStates } from './firmware-states.ts'

@@ -11,9 +11,9 @@ import {
   settingKey,
 } from '../../core/restore/report.rules.ts'
 import type { Named, Restorer } from '../../core/restore/restorer.ts'
-import { folderKind } from './folder.kind.ts'
-import { folderPath, withParents } from './folder.rules.ts'
-import { FolderName } from './folder.schema.ts'
+import { folderKind } from '../../model/folders/folder.kind.ts'
+import { folderPath, withParents } from '../../model/folders/folder.rules.ts'
+import { FolderName } from '../../model/folders/folder.schema.ts'
 import type { FolderService } from './folder.service.ts'
 
 const SavedFolder = z.strictObject({ id: Id, name: FolderName, ...shownProject, parentId: Id.nullable() })

@@ -1,7 +1,7 @@
 import { requestorOf } from '../../core/api/access.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
-import { Folder, FolderCreate, FolderDeleteQuery, FolderUpdate } from './folder.schema.ts'
+import { Folder, FolderCreate, FolderDeleteQuery, FolderUpdate } from '../../model/folders/folder.schema.ts'
 import type { FolderService } from './folder.service.ts'
 
 /** `/folders`: a tree that organises VMs. A VM names its folder in its config. */

@@ -5,10 +5,10 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import { inUse, weakReferrers } from '../../core/kinds/references.ts'
 import { asStored, createResourceService, type ResourceCore } from '../../core/kinds/resource.service.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
-import { vmKind } from '../vm.kind.ts'
+import { folderKind } from '../../model/folders/folder.kind.ts'
+import { withDescendants, withParents } from '../../model/folders/folder.rules.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { folderKind } from './folder.kind.ts'
-import { withDescendants, withParents } from './folder.rules.ts'
 
 export type FolderService = ReturnType<typeof createFolderService>
 

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import type { StoredJob } from '../../backups/backup.kind.ts'
 import { jobProblems } from '../../backups/problems.rules.ts'
 import { newId } from '../../core/lib/id.ts'
+import { folderPath, withDescendants, withParents } from '../../model/folders/folder.rules.ts'
 import { BY, testVms, wanted } from '../../testing/vms.ts'
-import { folderPath, withDescendants, withParents } from './folder.rules.ts'
 
 const node = (id: string, parentId: string | null = null) => ({ id, parentId, name: id.toUpperCase() })
 

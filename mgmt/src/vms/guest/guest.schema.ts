@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Timestamp } from '../../core/api/common.schema.ts'
 import { open } from '../../core/api/field-marks.ts'
-import { SshKeys } from '../cloud-init/cloud-init.schema.ts'
+import { SshKeys } from '../../model/guest/cloud-init.schema.ts'
 import { GUEST_LIMITS as LIMITS } from './guest.rules.ts'
 
 const Reported = z.string().nullable()

@@ -1,11 +1,11 @@
-import { memberRecord } from '../../cluster/membership/member.kind.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import type { PlatformPort } from '../../host/overview/host.port.ts'
-import type { VmConfig } from '../vm.schema.ts'
-import { type ClusterCpu, clusterCpuOf, cpuBaselinesOf } from './cluster-cpu.rules.ts'
-import { presetCpuModel } from './cpu-level.rules.ts'
-import { presetIo, presetNesting } from './presets.rules.ts'
+import { type ClusterCpu, clusterCpuOf, cpuBaselinesOf } from '../../model/hardware/cluster-cpu.rules.ts'
+import { presetCpuModel } from '../../model/hardware/cpu-level.rules.ts'
+import { presetIo, presetNesting } from '../../model/hardware/presets.rules.ts'
+import { memberRecord } from '../../model/members/member.kind.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 
 const membersOf = async ({ store }: Core) =>
   (await openRecords(store, memberRecord).listReadable()).map(({ id, value }) => ({ ...value, id }))

@@ -1,4 +1,4 @@
-import type { GuestType, VmConfig } from '../vm.schema.ts'
+import type { GuestType, VmConfig } from '../../model/vms/vm.schema.ts'
 
 /** Defaults for a guest operating system. Users can change all of them except the clock. */
 export interface GuestPresets {

@@ -1,4 +1,4 @@
-import type { DiskLimits, HardwareOptions } from './hardware.schema.ts'
+import type { DiskLimits, HardwareOptions } from '../../model/hardware/hardware.schema.ts'
 
 /** Options in a definition, without the maximums that a VM can grow to. */
 export type Options = {

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Id } from '../../core/api/common.schema.ts'
+import type { PendingChange } from '../../model/vms/vm.schema.ts'
 import { BUSES, NIC_MODELS } from '../devices/devices.rules.ts'
 import type { Boot, Hardware } from '../domain-xml/spec.ts'
-import type { PendingChange } from '../vm.schema.ts'
 import { GUESTS } from './guest-os.rules.ts'
 import { OPTION_NAMES, OPTIONS, type Options, withPresets } from './hardware.rules.ts'
 

@@ -1,8 +1,8 @@
 import { Id } from '../../core/api/common.schema.ts'
+import type { UsbDevice } from '../../model/hardware/hardware.schema.ts'
 import type { Disk, Hardware, Nic } from '../domain-xml/spec.ts'
 import { isRefiltered, isSameSwitch } from '../vlans/filters.rules.ts'
 import { type Options, withPresets } from './hardware.rules.ts'
-import type { UsbDevice } from './hardware.schema.ts'
 
 /** A change that can be made to a running VM. */
 export type LiveChange =

@@ -1,4 +1,4 @@
-import type { VmCreate } from '../vm.schema.ts'
+import type { VmCreate } from '../../model/vms/vm.schema.ts'
 
 /** The settings of a purpose that are plain fields of `POST /vms`. */
 export type PurposeOptions = Pick<

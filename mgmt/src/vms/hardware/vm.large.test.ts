@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
+import type { VmUpdate } from '../../model/vms/vm.schema.ts'
 import { BY, testVms, wanted } from '../../testing/vms.ts'
 import type { VmSpec } from '../vm.driver.ts'
-import type { VmUpdate } from '../vm.schema.ts'
 
 type Test = Awaited<ReturnType<typeof testVms>>
 const update = async ({ service }: Test, id: string, change: VmUpdate) => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { VmUpdate } from '../../model/vms/vm.schema.ts'
 import { testVms } from '../../testing/vms.ts'
-import { VmUpdate } from '../vm.schema.ts'
 
 async function vmWith(settings: Record<string, unknown> = {}) {
   const t = await testVms()

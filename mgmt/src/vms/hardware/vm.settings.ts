@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
+import { presetGrowth, presetSecurity } from '../../model/hardware/presets.rules.ts'
+import type { VmConfig, VmUpdate } from '../../model/vms/vm.schema.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
-import type { VmConfig, VmUpdate } from '../vm.schema.ts'
 import type { ClusterPresets } from './cluster-cpu.ts'
 import { OPTION_PRESETS } from './hardware.rules.ts'
-import { presetGrowth, presetSecurity } from './presets.rules.ts'
 
 /** What the optional settings mean while they are not set. */
 const UNSET = {

@@ -1,3 +1,4 @@
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import { whyUnsupported } from '../../storage/content/refused.rules.ts'
 import {
   type DiskDescriptor,
@@ -7,7 +8,6 @@ import {
   parseDiskDescriptor,
 } from '../../storage/content/vmdk/descriptor.rules.ts'
 import type { FileDetails } from '../../storage/content/vmdk/details.rules.ts'
-import { LIMITS } from '../hardware/limits.rules.ts'
 import { type Locate, locator } from './files.rules.ts'
 import { listed, short } from './source.rules.ts'
 

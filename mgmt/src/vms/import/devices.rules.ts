@@ -1,6 +1,6 @@
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
+import type { DiskBus, NicModel } from '../../model/vms/devices.schema.ts'
 import { BUSES } from '../devices/devices.rules.ts'
-import type { DiskBus, NicModel } from '../devices/devices.schema.ts'
-import { LIMITS } from '../hardware/limits.rules.ts'
 import type { Guest, SourceBus, SourceNic, SourceVm } from './source.rules.ts'
 
 /** The disk buses and adapter models for the first start: those that the guest has drivers for. */

@@ -1,10 +1,10 @@
 import { z } from 'zod'
 import { defineParser } from '../../core/parsers/parser.ts'
+import { DiskBus, Identity, NicModel } from '../../model/vms/devices.schema.ts'
+import { BootDevice, Firmware, GuestType } from '../../model/vms/vm.schema.ts'
 import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
-import { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
 import { parseManifest } from '../ovf/manifest.rules.ts'
 import { OvaSettings } from '../ovf/settings.schema.ts'
-import { BootDevice, Firmware, GuestType } from '../vm.schema.ts'
 import { planImport } from './import.plan.ts'
 import { DeploymentOption, type ImportChoices } from './import.schema.ts'
 

@@ -1,13 +1,13 @@
 import { z } from 'zod'
 import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
 import { open, refersTo } from '../../core/api/field-marks.ts'
+import { Cpus, MemoryMiB } from '../../model/hardware/hardware.schema.ts'
+import { DiskBus, NicModel } from '../../model/vms/devices.schema.ts'
+import { Firmware, GuestType } from '../../model/vms/vm.schema.ts'
 import { COMPRESSED_HEAD_BYTES, MAX_NAME } from '../../storage/content/exported-vm.rules.ts'
 import { MAX_DESCRIPTOR_BYTES } from '../../storage/content/text.rules.ts'
 import { MAX_DISK_DESCRIPTOR_BYTES } from '../../storage/content/vmdk/details.rules.ts'
 import { Checksum, WebAddress } from '../../storage/download/download.schema.ts'
-import { DiskBus, NicModel } from '../devices/devices.schema.ts'
-import { Cpus, MemoryMiB } from '../hardware/hardware.schema.ts'
-import { Firmware, GuestType } from '../vm.schema.ts'
 
 /**
  * Omitted options are derived from the source. They have no defaults, because earlier versions read stored downloads.

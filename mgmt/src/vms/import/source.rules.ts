@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
+import type { DiskBus, Identity, NicModel } from '../../model/vms/devices.schema.ts'
+import type { GuestType, VmConfig } from '../../model/vms/vm.schema.ts'
 import type { OvaSettings } from '../ovf/settings.schema.ts'
-import type { GuestType, VmConfig } from '../vm.schema.ts'
 import type { DeploymentOption } from './import.schema.ts'
 
 /** A VM as another product describes it, before anything is decided about it. */

@@ -1,4 +1,4 @@
-import type { Identity } from '../devices/devices.schema.ts'
+import type { Identity } from '../../model/vms/devices.schema.ts'
 import type { Guest } from './source.rules.ts'
 
 const bytesOf = (uuid: string): string[] => uuid.replaceAll('-', '').match(/../g) ?? []

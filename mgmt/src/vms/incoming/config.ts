@@ -1,8 +1,8 @@
 import { idBefore } from '../../core/lib/id.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { BackupContext } from '../backup/backup.context.ts'
 import { storedBus } from '../devices/devices.rules.ts'
 import { configFor } from '../import/vm.import.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import type { CopiedVm, IncomingVm } from './incoming.port.ts'
 
 /** The config without disks. Throws when this host cannot create such a VM. */

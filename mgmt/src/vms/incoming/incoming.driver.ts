@@ -1,5 +1,5 @@
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { ReadOnlyDisk } from '../../system/nbd/server.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import type { BootStage } from './boot-stage.rules.ts'
 
 /** The parts of the host that only incoming VMs use. */

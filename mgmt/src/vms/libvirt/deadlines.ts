@@ -1,10 +1,10 @@
 import { totalmem } from 'node:os'
 import { ApiError } from '../../core/api/errors.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
+import { elements, find, parseXml } from '../../core/lib/xml.ts'
 import { START_MS, type Virsh } from '../../system/libvirt/virsh.ts'
 import { isNotRunning, isStillEnding, isTimedOut } from '../../system/libvirt/virsh-error.ts'
 import { numberOf } from '../../system/libvirt/virsh-output.ts'
-import { elements, find, parseXml } from '../domain-xml/el.ts'
 import { memoryOf } from '../domain-xml/parse.ts'
 
 /** libvirt continues a start or a stop that is no longer waited for, so their results are those of the domain. */

@@ -1,8 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
+import type { PowerState } from '../../model/vms/vm.schema.ts'
 import { StorageNotReady } from '../../storage/not-ready.rules.ts'
 import { VirshError } from '../../system/libvirt/virsh-error.ts'
 import { type DomainStats, numberOf } from '../../system/libvirt/virsh-output.ts'
-import type { PowerState } from '../vm.schema.ts'
 
 /** virDomainState of libvirt's API. */
 const STATES: Record<number, PowerState> = {

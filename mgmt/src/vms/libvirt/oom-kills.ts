@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises'
+import type { PowerState } from '../../model/vms/vm.schema.ts'
 import { modifiedAt } from '../../system/files/files.ts'
 import { mark } from '../../system/libvirt/libvirt-files.ts'
 import { countOomKills } from '../../system/machine/oom-kills.ts'
-import type { PowerState } from '../vm.schema.ts'
 
 /** The kernel counts a kill at once, but a large QEMU takes this long to exit. */
 const EXIT_MS = 60_000

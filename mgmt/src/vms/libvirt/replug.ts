@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { parseXml } from '../../core/lib/xml.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
-import { parseXml } from '../domain-xml/el.ts'
 import { hardwareIn } from '../domain-xml/parse.ts'
 import { isSameSwitch, type Plug } from '../vlans/filters.rules.ts'
 

@@ -1,4 +1,4 @@
-import type { VmConfig } from '../vm.schema.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 
 /**
  * How a VM is organised, operated and protected, as opposed to what its guest sees. Its earlier states do not bring

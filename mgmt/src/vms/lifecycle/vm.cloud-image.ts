@@ -1,6 +1,6 @@
 import { invalidField } from '../../core/api/invalid-field.ts'
+import type { VmCreate } from '../../model/vms/vm.schema.ts'
 import type { VmContext } from '../vm.context.ts'
-import type { VmCreate } from '../vm.schema.ts'
 
 /** The request with the image that was downloaded for its `cloudImage`. */
 export const withImage = ({ cloudImage: _, ...wanted }: VmCreate, sourceImageId: string): VmCreate => ({

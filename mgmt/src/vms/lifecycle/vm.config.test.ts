@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { NewDisk } from '../../model/vms/device-config.schema.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { type ApiClient, apiClient } from '../../testing/api-client.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
-import { NewDisk } from '../devices/device-config.schema.ts'
-import type { Vm } from '../vm.schema.ts'
 
 const GIB = 1024 ** 3
 const MERGE = { 'content-type': 'application/merge-patch+json' }

@@ -1,14 +1,14 @@
-import { projectKind } from '../../access/projects/project.kind.ts'
-import { isPoolAvailableIn } from '../../access/projects/sharing.rules.ts'
-import { failoverSettingsRecord } from '../../cluster/failover/failover.kind.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { type InProject, projectIdOf } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openSingleton } from '../../core/kinds/record-store.ts'
+import { failoverSettingsRecord } from '../../model/members/failover.kind.ts'
+import { projectKind } from '../../model/projects/project.kind.ts'
+import { isPoolAvailableIn } from '../../model/projects/sharing.rules.ts'
+import type { VmCreate } from '../../model/vms/vm.schema.ts'
 import { poolForProtectedVm } from '../../storage/pools/default-pool.rules.ts'
 import { type Caller, mayUsePool } from '../restrictions/restrictions.ts'
 import type { VmContext } from '../vm.context.ts'
-import type { VmCreate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 /** The pools of new disks whose request names none. Undefined stands for the local storage of the host. */

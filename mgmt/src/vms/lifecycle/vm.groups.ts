@@ -4,10 +4,10 @@ import { type InProject, isSameProject } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openKind } from '../../core/kinds/kind-store.ts'
 import { joinWrites, type Step } from '../../core/kinds/transaction.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import type { Group } from '../../network/security/membership.rules.ts'
 import { securityGroupKind } from '../../network/security/security-group.kind.ts'
 import { MAX_VMS } from '../../network/security/security-group.schema.ts'
-import { vmKind } from '../vm.kind.ts'
 
 /** The step that adds a new VM to those security groups of its project that `isWanted` selects. */
 export const joiningGroups =

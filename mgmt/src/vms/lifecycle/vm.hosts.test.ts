@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { openKind } from '../../core/kinds/kind-store.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import { testCore } from '../../testing/core.ts'
 import { BY, testVms, wanted } from '../../testing/vms.ts'
-import { vmKind } from '../vm.kind.ts'
 
 /** Two hosts with the same records, each with its own hypervisor and pool. */
 

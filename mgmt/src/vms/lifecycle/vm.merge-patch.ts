@@ -1,4 +1,4 @@
-import type { VmShownConfig } from '../vm.schema.ts'
+import type { VmShownConfig } from '../../model/vms/vm.schema.ts'
 
 type Json = Record<string, unknown>
 

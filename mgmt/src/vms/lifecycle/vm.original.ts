@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { VmContext } from '../vm.context.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 /** Only a missing volume means "no clones"; any other failure must propagate. */

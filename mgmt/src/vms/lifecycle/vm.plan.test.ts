@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { VmConfig, VmCreate } from '../../model/vms/vm.schema.ts'
 import { volumeName } from '../vm.rules.ts'
-import { VmConfig, VmCreate } from '../vm.schema.ts'
 import { planAddDisk, planCreate, planDelete, planRemoveDisk, planUndoCreate, type Step } from './vm.plan.ts'
 
 const kinds = (steps: Step[]) => steps.map(step => step.kind)

@@ -1,13 +1,13 @@
 import type { z } from 'zod'
+import type { DiskLimits } from '../../model/hardware/hardware.schema.ts'
+import type { DiskRemoval, NewDisk } from '../../model/vms/device-config.schema.ts'
+import type { Provisioning } from '../../model/vms/provisioning.schema.ts'
+import type { DiskBus, VmClone, VmConfig, VmCreate } from '../../model/vms/vm.schema.ts'
 import type { ArchivedFile } from '../../storage/archive/archive.port.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
-import type { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
 import { ownDisks } from '../devices/attached.rules.ts'
-import type { DiskRemoval, NewDisk } from '../devices/device-config.schema.ts'
 import { busOf } from '../devices/devices.rules.ts'
-import type { DiskLimits } from '../hardware/hardware.schema.ts'
 import { volumeName } from '../vm.rules.ts'
-import type { DiskBus, VmClone, VmConfig, VmCreate } from '../vm.schema.ts'
 
 type Removal = z.infer<typeof DiskRemoval>
 

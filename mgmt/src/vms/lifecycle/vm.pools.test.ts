@@ -1,12 +1,12 @@
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { VmClone } from '../../model/vms/vm.schema.ts'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import { createSimPool, type SimPool } from '../../storage/driver/pool.driver.sim.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { testCore } from '../../testing/core.ts'
 import { BY, testVms } from '../../testing/vms.ts'
 import { SnapshotCreate } from '../snapshots/snapshot.schema.ts'
-import { VmClone } from '../vm.schema.ts'
 
 /** A VM with two disks in the host's own pool, and a second pool. */
 async function setUp() {

@@ -1,8 +1,8 @@
 import { amountsOf } from '../../core/quotas/quota.rules.ts'
 import type { Amounts } from '../../core/quotas/quota.schema.ts'
-import type { NewDisk } from '../devices/device-config.schema.ts'
-import { vmKind } from '../vm.kind.ts'
-import type { VmConfig } from '../vm.schema.ts'
+import type { NewDisk } from '../../model/vms/device-config.schema.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 
 /** An existing volume is counted already. */
 export const newStorageGiB = ({ volumeId, sizeGiB = 0 }: NewDisk): number => (volumeId === undefined ? sizeGiB : 0)

@@ -2,12 +2,12 @@ import { describe, expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { openKind } from '../../core/kinds/kind-store.ts'
 import { newId } from '../../core/lib/id.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
+import { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import { BY, testVms, wanted } from '../../testing/vms.ts'
 import { waitingVms } from '../power/vm.waiting.ts'
 import type { VmDriver } from '../vm.driver.ts'
-import { vmKind } from '../vm.kind.ts'
-import { VmConfig } from '../vm.schema.ts'
 
 /** Calls that hang as if the process had been killed in them, until the test is over. */
 const hanging: ((reason: Error) => void)[] = []

@@ -1,11 +1,11 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import { together } from '../../core/lib/together.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { underCeilingOf } from '../../model/hardware/lowest-limits.rules.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { StepTools } from '../context/vm.tools.ts'
 import { ATTACHED_LEVEL } from '../devices/attached.rules.ts'
 import { storedBus } from '../devices/devices.rules.ts'
-import { underCeilingOf } from '../hardware/lowest-limits.rules.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { describeStep, type Step } from './vm.plan.ts'
 

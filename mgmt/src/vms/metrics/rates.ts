@@ -1,5 +1,5 @@
 import { VM_SERIES } from '../../core/metrics/series.rules.ts'
-import type { VmCounters } from '../../monitoring.port.ts'
+import type { VmCounters } from '../../monitoring/monitoring.port.ts'
 import type { VmSample } from '../vm.driver.ts'
 import type { VmPoint } from './series.ts'
 

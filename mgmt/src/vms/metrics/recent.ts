@@ -1,7 +1,7 @@
 import { VM_SERIES } from '../../core/metrics/series.rules.ts'
-import type { DiskRates, RecentLoad } from '../../monitoring.port.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
+import type { DiskRates, RecentLoad } from '../../monitoring/monitoring.port.ts'
 import type { DiskSample } from '../vm.driver.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import type { VmPoint } from './series.ts'
 
 /** A minute, at one sample every five seconds. */

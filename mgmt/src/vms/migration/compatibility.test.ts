@@ -1,13 +1,12 @@
 import { expect, test } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import {
-  decode,
-  encode,
   incomingRecord,
   migrationRecord,
   StoredMigration,
   snapshotStateRecord,
-} from './compatibility.ts'
+} from '../../model/vms/migration.kind.ts'
+import { decode, encode } from './compatibility.ts'
 
 const [ALPHA, BRAVO] = [newId(), newId()]
 const left = { variables: 'AAAA', tpm: 'BBBB', snapshots: [newId()] }

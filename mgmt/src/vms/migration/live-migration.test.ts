@@ -1,11 +1,11 @@
 import { expect, test, vi } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { keyOf } from '../../core/kinds/keys.ts'
+import { incomingRecord, migrationRecord } from '../../model/vms/migration.kind.ts'
 import { deathAt } from '../../testing/death.ts'
 import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import type { VmService } from '../vm.service.ts'
-import { incomingRecord, migrationRecord } from './compatibility.ts'
 import { ownerOf } from './migration.store.ts'
 
 /** Only every n-th moment is tried; all of them take minutes. */

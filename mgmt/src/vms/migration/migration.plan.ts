@@ -1,5 +1,5 @@
+import type { ScheduleHandover } from '../../model/schedules/schedule.schema.ts'
 import type { SentVolume } from '../../storage/migration/move.port.ts'
-import type { ScheduleHandover } from '../schedule/schedule.schema.ts'
 
 /** What only the host of a VM has. It travels in the record until the next host has stored it. */
 export interface HostState extends ScheduleHandover {

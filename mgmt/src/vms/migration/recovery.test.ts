@@ -1,13 +1,14 @@
 import { expect, test, vi } from 'vitest'
 import { keyOf } from '../../core/kinds/keys.ts'
 import type { Operation } from '../../core/store/store.ts'
+import { SnapshotSchedule } from '../../model/schedules/schedule.schema.ts'
+import { migrationRecord, StoredMigration } from '../../model/vms/migration.kind.ts'
 import { deathAt } from '../../testing/death.ts'
 import { recordKey } from '../../testing/keys.ts'
 import { twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
-import { SnapshotSchedule } from '../schedule/schedule.schema.ts'
 import { scheduleStore } from '../schedule/schedule.store.ts'
-import { decode, migrationRecord, StoredMigration } from './compatibility.ts'
+import { decode } from './compatibility.ts'
 import { incomingStore, migrationStore, ownerOf } from './migration.store.ts'
 
 const STARTED_AT = Date.UTC(2026, 0, 1)

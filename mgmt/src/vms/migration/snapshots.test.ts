@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { expect, test } from 'vitest'
 import { keyOf } from '../../core/kinds/keys.ts'
+import { migrationRecord, snapshotStateRecord } from '../../model/vms/migration.kind.ts'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { deathAt } from '../../testing/death.ts'
@@ -8,7 +9,6 @@ import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import { snapshotRecords } from '../snapshots/snapshot.store.ts'
 import type { VmService } from '../vm.service.ts'
-import { migrationRecord, snapshotStateRecord } from './compatibility.ts'
 import { ownerOf as storedOwnerOf } from './migration.store.ts'
 
 /** Only every n-th moment is tried; all of them take minutes. */

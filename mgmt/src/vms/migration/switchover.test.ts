@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest'
-import { memberRecord } from '../../cluster/membership/member.kind.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
+import { memberRecord } from '../../model/members/member.kind.ts'
 import { deathAt } from '../../testing/death.ts'
 import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'

@@ -1,6 +1,7 @@
 import { expect, test, vi } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { keyOf } from '../../core/kinds/keys.ts'
+import { migrationRecord } from '../../model/vms/migration.kind.ts'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { deathAt } from '../../testing/death.ts'
@@ -8,7 +9,6 @@ import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import type { VmService } from '../vm.service.ts'
-import { migrationRecord } from './compatibility.ts'
 import { ownerOf } from './migration.store.ts'
 
 /** Only every n-th moment is tried; all of them take minutes. */

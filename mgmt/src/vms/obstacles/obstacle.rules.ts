@@ -1,9 +1,9 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import type { Obstacle } from '../../core/api/obstacle.schema.ts'
+import type { PowerState } from '../../model/vms/vm.schema.ts'
 import { isInProgress, needsItsDevices, otherUserOf } from '../migration/migration.rules.ts'
 import { devicesOf } from '../snapshots/saved-settings.rules.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
-import type { PowerState } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 const KINDS = {

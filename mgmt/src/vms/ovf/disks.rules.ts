@@ -1,6 +1,6 @@
-import { DiskBus } from '../devices/devices.schema.ts'
-import { attribute, type El, elements, find } from '../domain-xml/el.ts'
-import { LIMITS } from '../hardware/limits.rules.ts'
+import { attribute, type El, elements, find } from '../../core/lib/xml.ts'
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
+import { DiskBus } from '../../model/vms/devices.schema.ts'
 import {
   bootDiskFirst,
   type DiskTrait,

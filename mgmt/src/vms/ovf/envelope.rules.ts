@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { type El, elements, find, parseXml, text } from '../../core/lib/xml.ts'
 import { tooLarge } from '../../storage/content/exported-vm.rules.ts'
 import { MAX_DESCRIPTOR_BYTES } from '../../storage/content/text.rules.ts'
-import { type El, elements, find, parseXml, text } from '../domain-xml/el.ts'
 import { refused, short } from '../import/source.rules.ts'
 
 /** Parses the XML of an OVF into one form, whatever its version and prefixes. */

@@ -1,4 +1,4 @@
-import { attribute, type El, find } from '../domain-xml/el.ts'
+import { attribute, type El, find } from '../../core/lib/xml.ts'
 import { DEBIAN, guestNamed, LINUX, OTHER, WINDOWS, WINDOWS_7, WINDOWS_XP } from '../import/guest.rules.ts'
 import type { Guest, Notes } from '../import/source.rules.ts'
 import { textAt } from './envelope.rules.ts'

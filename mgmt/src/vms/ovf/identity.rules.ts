@@ -1,5 +1,5 @@
-import { BiosUuid, type Identity, SerialNumber } from '../devices/devices.schema.ts'
-import { attribute, type El, find } from '../domain-xml/el.ts'
+import { attribute, type El, find } from '../../core/lib/xml.ts'
+import { BiosUuid, type Identity, SerialNumber } from '../../model/vms/devices.schema.ts'
 import type { Guest } from '../import/source.rules.ts'
 import { vmwareIdentity } from '../import/vmware-identity.rules.ts'
 import { textAt } from './envelope.rules.ts'

@@ -1,5 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { attribute, type El, elements, find, text } from '../domain-xml/el.ts'
+import { attribute, type El, elements, find, text } from '../../core/lib/xml.ts'
 import type { DeploymentOption } from '../import/import.schema.ts'
 import { listed, short } from '../import/source.rules.ts'
 import { descendants, isTrue, textAt } from './envelope.rules.ts'

@@ -1,4 +1,4 @@
-import type { VmConfig } from '../vm.schema.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { CARRIED } from './settings.schema.ts'
 
 /** The settings of a VM that an OVA does not bring back. Pure, and shared with the UI. */

@@ -1,4 +1,4 @@
-import { attribute, type El, elements } from '../domain-xml/el.ts'
+import { attribute, type El, elements } from '../../core/lib/xml.ts'
 import { listed, type Notes, short } from '../import/source.rules.ts'
 import { isCdDrive, isController, isDiskDrive } from './disks.rules.ts'
 import { type Item, TYPES } from './items.rules.ts'

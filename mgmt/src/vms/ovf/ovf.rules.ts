@@ -1,4 +1,4 @@
-import { attribute, type El, elements, find } from '../domain-xml/el.ts'
+import { attribute, type El, elements, find } from '../../core/lib/xml.ts'
 import { UEFI_32_BIT } from '../import/guest.rules.ts'
 import { type Notes, refused, type SourceVm } from '../import/source.rules.ts'
 import { storageOf } from './disks.rules.ts'

@@ -1,8 +1,8 @@
+import { type El, el, writeXml } from '../../core/lib/xml.ts'
+import type { DiskBus, NicModel } from '../../model/vms/devices.schema.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { busOf, modelOf } from '../devices/devices.rules.ts'
-import type { DiskBus, NicModel } from '../devices/devices.schema.ts'
 import { defaultSerial } from '../devices/serial.rules.ts'
-import { type El, el, writeXml } from '../domain-xml/el.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import { TYPES } from './items.rules.ts'
 import { ovaSettingsOf } from './settings.rules.ts'
 

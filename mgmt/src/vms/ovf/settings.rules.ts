@@ -1,9 +1,9 @@
+import { withoutCeiling } from '../../model/hardware/lowest-limits.rules.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { wasAttached } from '../devices/attached.rules.ts'
 import { burstProblem } from '../hardware/hardware.rules.ts'
-import { withoutCeiling } from '../hardware/lowest-limits.rules.ts'
 import type { ImportPlan } from '../import/plan.rules.ts'
 import type { Notes } from '../import/source.rules.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import { omittedFromOva } from './omitted-settings.rules.ts'
 import { OvaSettings } from './settings.schema.ts'
 

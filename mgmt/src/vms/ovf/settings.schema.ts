@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import { VmDisk, VmNic } from '../devices/device-config.schema.ts'
-import { DiskLimits } from '../hardware/hardware.schema.ts'
-import { LIMITS } from '../hardware/limits.rules.ts'
-import { TagsInput, VmConfig } from '../vm.schema.ts'
+import { DiskLimits } from '../../model/hardware/hardware.schema.ts'
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
+import { VmDisk, VmNic } from '../../model/vms/device-config.schema.ts'
+import { TagsInput, VmConfig } from '../../model/vms/vm.schema.ts'
 
 /** The settings that OVF has no words for. Anyone can write such a file, so members of projects can set each of them. */
 export const CARRIED = {

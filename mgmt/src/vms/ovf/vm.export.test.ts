@@ -1,8 +1,8 @@
 import { buffer } from 'node:stream/consumers'
 import { expect, it } from 'vitest'
+import { DiskBus, NicModel } from '../../model/vms/devices.schema.ts'
 import { importUpload, upload } from '../../testing/imports.ts'
 import { BY, NETWORK_ID, testVms } from '../../testing/vms.ts'
-import { DiskBus, NicModel } from '../devices/devices.schema.ts'
 import { parseOvf } from './ovf.rules.ts'
 
 it('an exported VM can be imported again unchanged', async () => {

@@ -1,6 +1,6 @@
 import { formatSize } from '../../core/lib/size.ts'
-import { nodeCount } from '../hardware/cpu-layout.rules.ts'
-import type { VmConfig } from '../vm.schema.ts'
+import { nodeCount } from '../../model/hardware/cpu-layout.rules.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 
 /** Why a VM starts. `automatic` is autostart, failover and migration; `reboot` follows a shutdown by the same task. */
 export type StartReason = 'user' | 'automatic' | 'reboot' | 'revert' | 'test'

@@ -1,5 +1,5 @@
-import { BiosUuid, type Identity, NicModel, SerialNumber } from '../devices/devices.schema.ts'
-import { LIMITS } from '../hardware/limits.rules.ts'
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
+import { BiosUuid, type Identity, NicModel, SerialNumber } from '../../model/vms/devices.schema.ts'
 import { LINUX, OLD_LINUX, OTHER, WINDOWS, WINDOWS_7, WINDOWS_XP } from '../import/guest.rules.ts'
 import {
   bootDiskFirst,

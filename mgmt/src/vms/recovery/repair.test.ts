@@ -2,13 +2,13 @@ import { expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { openKind } from '../../core/kinds/kind-store.ts'
 import type { Store } from '../../core/store/store.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
+import { VmClone } from '../../model/vms/vm.schema.ts'
 import { testCore } from '../../testing/core.ts'
 import { BY, testVms } from '../../testing/vms.ts'
 import { waitingVms } from '../power/vm.waiting.ts'
 import { SnapshotCreate } from '../snapshots/snapshot.schema.ts'
 import { snapshotRecords } from '../snapshots/snapshot.store.ts'
-import { vmKind } from '../vm.kind.ts'
-import { VmClone } from '../vm.schema.ts'
 
 type Test = Awaited<ReturnType<typeof testVms>>
 

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Id, ResourceRef } from '../../core/api/common.schema.ts'
 import { open, refersTo } from '../../core/api/field-marks.ts'
-import { TagsInput } from '../vm.schema.ts'
+import { TagsInput } from '../../model/vms/vm.schema.ts'
 
 /** A way in which a router sends traffic to a VM. */
 export const VmIngress = z.strictObject({

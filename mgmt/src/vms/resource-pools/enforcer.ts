@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Core } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { sizeOnHost } from '../../model/resource-pools/held-size.rules.ts'
+import { resourcePoolKind } from '../../model/resource-pools/resource-pool.kind.ts'
+import { demandOf } from '../../model/resource-pools/tree.rules.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { SHARES } from '../domain-xml/options.ts'
-import type { Vm } from '../vm.schema.ts'
-import { sizeOnHost } from './held-size.rules.ts'
-import { resourcePoolKind } from './resource-pool.kind.ts'
 import type { SliceDriver } from './slice.driver.ts'
 import { planSlices, type Slice } from './slices.plan.ts'
-import { demandOf } from './tree.rules.ts'
 
 /** VMs start and stop on other hosts without a change in the store. */
 const REPLAN_MS = 10_000

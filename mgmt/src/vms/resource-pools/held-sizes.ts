@@ -5,10 +5,10 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import { heldSizeRecord } from '../../core/quotas/quota.kind.ts'
-import { vmKind } from '../vm.kind.ts'
-import type { Vm } from '../vm.schema.ts'
+import { largerOf, type Size } from '../../model/resource-pools/held-size.rules.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { largerOf, type Size } from './held-size.rules.ts'
 import { withinMemoryLimit } from './memory-limit.ts'
 
 /** Records what running VMs hold beyond their settings, for the quotas and memory limits of all hosts (adr/0120). */

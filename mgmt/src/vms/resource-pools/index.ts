@@ -2,10 +2,14 @@ import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import { limitWrites } from '../../core/kinds/write-limits.ts'
 import { kindRestorer } from '../../core/restore/kind-restorer.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
-import { vmKind } from '../vm.kind.ts'
+import {
+  ResourcePool,
+  ResourcePoolCreate,
+  ResourcePoolUpdate,
+} from '../../model/resource-pools/resource-pool.schema.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { createEnforcer } from './enforcer.ts'
 import { withinMemoryLimit } from './memory-limit.ts'
-import { ResourcePool, ResourcePoolCreate, ResourcePoolUpdate } from './resource-pool.schema.ts'
 import { createResourcePoolService } from './resource-pool.service.ts'
 import { simulatedSlices } from './slice.driver.sim.ts'
 import { systemdSlices } from './slice.driver.systemd.ts'

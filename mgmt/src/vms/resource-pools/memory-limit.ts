@@ -5,12 +5,12 @@ import { openSingleton } from '../../core/kinds/record-store.ts'
 import type { Write } from '../../core/kinds/transaction.ts'
 import { heldSizes } from '../../core/quotas/allocations.ts'
 import type { Store } from '../../core/store/store.ts'
-import { vmKind } from '../vm.kind.ts'
-import type { VmConfig } from '../vm.schema.ts'
-import { whyOverLimit } from './admission.rules.ts'
-import { largerOf, type Size } from './held-size.rules.ts'
-import { memoryGuard, resourcePoolKind } from './resource-pool.kind.ts'
-import { demandOf, type PoolNode, pathTo } from './tree.rules.ts'
+import { whyOverLimit } from '../../model/resource-pools/admission.rules.ts'
+import { largerOf, type Size } from '../../model/resource-pools/held-size.rules.ts'
+import { memorySentinel, resourcePoolKind } from '../../model/resource-pools/resource-pool.kind.ts'
+import { demandOf, type PoolNode, pathTo } from '../../model/resource-pools/tree.rules.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 
 /** Templates never run. */
 export const demandsOf = (
@@ -37,7 +37,7 @@ export async function withinMemoryLimit(
   if (wanted === undefined || (wanted.poolId === had?.poolId && wanted.memoryMiB <= had.memoryMiB)) return {}
   if (pathTo(pools, wanted.poolId).every(({ config }) => config.memoryLimitMiB === null)) return {}
   // Before the VMs are read, so that one that is added in between fails the commit.
-  const guard = await openSingleton(store, memoryGuard).putting({})()
+  const sentinel = await openSingleton(store, memorySentinel).putting({})()
   const others = demandsOf(
     pools,
     (await readKind(store, vmKind).list()).filter(({ id }) => id !== next.id),
@@ -45,5 +45,5 @@ export async function withinMemoryLimit(
   )
   const reason = whyOverLimit(pools, { before: had ? [...others, had] : others, after: [...others, wanted] })
   if (reason !== undefined) throw new ApiError('illegal_state', reason)
-  return { ...guard, isContended: true }
+  return { ...sentinel, isContended: true }
 }

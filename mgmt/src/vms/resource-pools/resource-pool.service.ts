@@ -2,11 +2,11 @@ import { invalidField } from '../../core/api/invalid-field.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { asStored, createResourceService, type ResourceCore } from '../../core/kinds/resource.service.ts'
 import { heldSizes } from '../../core/quotas/allocations.ts'
-import { vmKind } from '../vm.kind.ts'
-import { whyNotReservable } from './admission.rules.ts'
+import { whyNotReservable } from '../../model/resource-pools/admission.rules.ts'
+import { resourcePoolKind } from '../../model/resource-pools/resource-pool.kind.ts'
+import { type Demand, MAX_DEPTH, pathTo, totals } from '../../model/resource-pools/tree.rules.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { demandsOf } from './memory-limit.ts'
-import { resourcePoolKind } from './resource-pool.kind.ts'
-import { type Demand, MAX_DEPTH, pathTo, totals } from './tree.rules.ts'
 
 export function createResourcePoolService(core: ResourceCore, capacity: () => Promise<Omit<Demand, 'poolId'>>) {
   const reader = readKind(core.store, resourcePoolKind)

@@ -2,11 +2,11 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { chooseOtherHost } from '../../cluster/peers/other-host.ts'
 import { DEFAULT_PROJECT_ID } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { ResourcePoolCreate } from '../../model/resource-pools/resource-pool.schema.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { clusterWithPool, SOON } from '../../testing/cluster-with-pool.ts'
 import { testCore } from '../../testing/core.ts'
-import { vmKind } from '../vm.kind.ts'
 import { createEnforcer } from './enforcer.ts'
-import { ResourcePoolCreate } from './resource-pool.schema.ts'
 import { createResourcePoolService } from './resource-pool.service.ts'
 
 let t: Awaited<ReturnType<typeof clusterWithPool>>

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { exceedsCpus, takesReservedMemory, whyNotReservable, whyOverLimit } from './admission.rules.ts'
-import { type ResourcePoolConfig, ResourcePoolCreate } from './resource-pool.schema.ts'
+import {
+  exceedsCpus,
+  takesReservedMemory,
+  whyNotReservable,
+  whyOverLimit,
+} from '../../model/resource-pools/admission.rules.ts'
+import { type ResourcePoolConfig, ResourcePoolCreate } from '../../model/resource-pools/resource-pool.schema.ts'
 import { planSlices } from './slices.plan.ts'
 
 const pool = (id: string, config: Partial<ResourcePoolConfig> = {}) => ({

@@ -1,5 +1,5 @@
-import { type Running, reservedCpusOn, runningCpus } from './admission.rules.ts'
-import { childrenOf, type PoolNode, sliceOf } from './tree.rules.ts'
+import { type Running, reservedCpusOn, runningCpus } from '../../model/resource-pools/admission.rules.ts'
+import { childrenOf, type PoolNode, sliceOf } from '../../model/resource-pools/tree.rules.ts'
 
 /** The settings of a resource pool's systemd slice on one host. */
 export interface Slice {

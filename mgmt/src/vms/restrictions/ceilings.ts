@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { DiskLimits, StoredDiskLimits } from '../hardware/hardware.schema.ts'
-import { lowestCpuLimit, lowestDiskLimits } from '../hardware/lowest-limits.rules.ts'
-import type { VmConfig } from '../vm.schema.ts'
+import type { DiskLimits, StoredDiskLimits } from '../../model/hardware/hardware.schema.ts'
+import { lowestCpuLimit, lowestDiskLimits } from '../../model/hardware/lowest-limits.rules.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 
 /**
  * A limit that an administrator sets is also stored as a ceiling, which members cannot exceed. Below it, and without

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
-import { projectKind } from '../../access/projects/project.kind.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
-import { lowestDiskLimits } from '../hardware/lowest-limits.rules.ts'
+import { lowestDiskLimits } from '../../model/hardware/lowest-limits.rules.ts'
+import { projectKind } from '../../model/projects/project.kind.ts'
 import type { VmContext } from '../vm.context.ts'
 
 /** Applies the disk limits of projects to the VMs that were defined before the limits changed, or were transferred. */

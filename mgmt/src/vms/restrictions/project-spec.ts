@@ -1,12 +1,12 @@
-import { projectKind } from '../../access/projects/project.kind.ts'
 import { type InProject, isSameProject } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
+import { lowestDiskLimits } from '../../model/hardware/lowest-limits.rules.ts'
+import { projectKind } from '../../model/projects/project.kind.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { uniqueName } from '../domain-xml/spec.ts'
-import { lowestDiskLimits } from '../hardware/lowest-limits.rules.ts'
 import { snapshotKind } from '../snapshots/snapshot.kind.ts'
 import type { VmSpec } from '../vm.driver.ts'
-import { vmKind } from '../vm.kind.ts'
 
 /** Saved memory can only be loaded under the name that its VM had, and a member cannot rename another project's VM. */
 async function isNameReserved(store: Store, vm: InProject, name: string): Promise<boolean> {

@@ -1,5 +1,5 @@
 import { type Field, fieldOf, type Mark } from '../../core/api/field-marks.ts'
-import { type VmConfig, VmUpdate } from '../vm.schema.ts'
+import { type VmConfig, VmUpdate } from '../../model/vms/vm.schema.ts'
 
 /**
  * What members cannot set in a change of a VM, they cannot get from a copy of its settings either. The marks of

@@ -1,12 +1,12 @@
-import { projectKind } from '../../access/projects/project.kind.ts'
-import { isAvailableIn, isPoolAvailableIn } from '../../access/projects/sharing.rules.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { type InProject, projectIdOf } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
+import { lowestDiskLimits, underCeilingOf } from '../../model/hardware/lowest-limits.rules.ts'
+import { projectKind } from '../../model/projects/project.kind.ts'
+import { isAvailableIn, isPoolAvailableIn } from '../../model/projects/sharing.rules.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { imageKind, poolKind, volumeKind } from '../../storage/storage.kind.ts'
-import { lowestDiskLimits, underCeilingOf } from '../hardware/lowest-limits.rules.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import { withCurrentRestrictions, withoutPrivileges } from './restrictions.rules.ts'
 
 /** Every path that brings back or copies the settings of a VM passes them through one of these functions (adr/0119). */

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { OPTION_NAMES, OPTIONS, type Options, withPresets } from '../hardware/hardware.rules.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import { isClosed } from './restrictions.rules.ts'
 
 /** The memory in a snapshot can only be loaded with the hardware that it was saved with. The priority changes live. */

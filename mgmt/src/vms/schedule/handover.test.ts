@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
+import { SnapshotSchedule } from '../../model/schedules/schedule.schema.ts'
 import { recordKey } from '../../testing/keys.ts'
 import { protectedHosts, SOON } from '../../testing/protected-hosts.ts'
 import { BY } from '../../testing/vms.ts'
-import { SnapshotSchedule } from './schedule.schema.ts'
 import { scheduleStore } from './schedule.store.ts'
 
 const DAY_MS = 86_400_000

@@ -1,7 +1,7 @@
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import { kindRestorer } from '../../core/restore/kind-restorer.ts'
 import type { Feature, FeatureContext } from '../../feature.ts'
-import { VmSchedule, VmScheduleCreate, VmScheduleUpdate } from './vm-schedule.schema.ts'
+import { VmSchedule, VmScheduleCreate, VmScheduleUpdate } from '../../model/schedules/vm-schedule.schema.ts'
 import { createVmScheduleService, type VmScheduleService } from './vm-schedule.service.ts'
 import { type ScheduledVms, workOfSchedules } from './vm-schedule.work.ts'
 

@@ -1,7 +1,7 @@
 import { IdParams } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
-import { SnapshotSchedule, SnapshotScheduleView } from './schedule.schema.ts'
+import { SnapshotSchedule, SnapshotScheduleView } from '../../model/schedules/schedule.schema.ts'
 import type { ScheduleService } from './schedule.service.ts'
 
 const path = '/vms/:id/snapshot-schedule'

@@ -1,7 +1,7 @@
 import { type Selectable, type Selection, selectVms } from '../../backups/jobs/selection.rules.ts'
 import type { Schedule } from '../../core/lib/schedule.schema.ts'
-import type { FolderNode } from '../folders/folder.rules.ts'
-import type { SnapshotSchedule } from './schedule.schema.ts'
+import type { FolderNode } from '../../model/folders/folder.rules.ts'
+import type { SnapshotSchedule } from '../../model/schedules/schedule.schema.ts'
 
 /** When the snapshots of a VM are due. */
 export const timesOf = ({ every, time, weekday, timeZone }: SnapshotSchedule): Schedule => ({

@@ -1,10 +1,10 @@
 import { afterEach, expect, it, vi } from 'vitest'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
+import { SnapshotSchedule } from '../../model/schedules/schedule.schema.ts'
+import { VmClone } from '../../model/vms/vm.schema.ts'
 import { testCore } from '../../testing/core.ts'
 import { kindPrefix } from '../../testing/keys.ts'
 import { testVms } from '../../testing/vms.ts'
-import { VmClone } from '../vm.schema.ts'
-import { SnapshotSchedule } from './schedule.schema.ts'
 
 afterEach(() => void vi.useRealTimers())
 

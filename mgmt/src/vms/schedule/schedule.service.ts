@@ -1,12 +1,12 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { dueAround } from '../../core/lib/schedule.rules.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { ScheduleHandover, SnapshotSchedule, SnapshotScheduleView } from '../../model/schedules/schedule.schema.ts'
 import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { timesOf } from './schedule.rules.ts'
-import type { ScheduleHandover, SnapshotSchedule, SnapshotScheduleView } from './schedule.schema.ts'
 import { type StoredSchedule, scheduleStore } from './schedule.store.ts'
 import { createScheduler, recording, type Scheduler } from './scheduler.ts'
 

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
-import { SnapshotSchedule } from './schedule.schema.ts'
+import { SnapshotSchedule } from '../../model/schedules/schedule.schema.ts'
 
 /** `doneAt`: all snapshots that were due until then are done. Milliseconds since 1970. */
 const Stored = z.strictObject({ schedule: SnapshotSchedule, doneAt: z.number() })

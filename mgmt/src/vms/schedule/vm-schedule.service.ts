@@ -1,4 +1,3 @@
-import type { Problem } from '../../alerts/problems.rules.ts'
 import type { AccountsPort } from '../../auth/accounts.port.ts'
 import { selectsNothing, whyIncomplete } from '../../backups/jobs/selection.rules.ts'
 import { ApiError } from '../../core/api/errors.ts'
@@ -13,11 +12,12 @@ import {
   type ResourceService,
 } from '../../core/kinds/resource.service.ts'
 import { dueAround } from '../../core/lib/schedule.rules.ts'
-import { folderKind } from '../folders/folder.kind.ts'
-import { vmKind } from '../vm.kind.ts'
+import { folderKind } from '../../model/folders/folder.kind.ts'
+import { type AuthoredSchedule, vmScheduleKind } from '../../model/schedules/vm-schedule.kind.ts'
+import type { VmSchedule, VmScheduleConfig } from '../../model/schedules/vm-schedule.schema.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
+import type { Problem } from '../../monitoring/alerts/problems.rules.ts'
 import { scheduledVms } from './schedule.rules.ts'
-import { type AuthoredSchedule, vmScheduleKind } from './vm-schedule.kind.ts'
-import type { VmSchedule, VmScheduleConfig } from './vm-schedule.schema.ts'
 
 export interface VmScheduleService
   extends ResourceService<AuthoredSchedule, Resource<AuthoredSchedule>, VmSchedule, VmScheduleConfig> {

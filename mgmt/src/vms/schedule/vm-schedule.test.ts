@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import type { Principal } from '../../core/api/http.ts'
+import { SnapshotSchedule } from '../../model/schedules/schedule.schema.ts'
+import { VmScheduleCreate } from '../../model/schedules/vm-schedule.schema.ts'
 import { protectedHosts, SOON } from '../../testing/protected-hosts.ts'
 import { BY, testVms } from '../../testing/vms.ts'
-import { SnapshotSchedule } from './schedule.schema.ts'
-import { VmScheduleCreate } from './vm-schedule.schema.ts'
 import { createVmScheduleService } from './vm-schedule.service.ts'
 import { workOfSchedules } from './vm-schedule.work.ts'
 

@@ -1,7 +1,7 @@
+import { largerOf, type Size } from '../../model/resource-pools/held-size.rules.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
 import { chosenOptions, withPresets } from '../hardware/hardware.rules.ts'
 import { type LiveChange, planLive } from '../hardware/live.rules.ts'
-import { largerOf, type Size } from '../resource-pools/held-size.rules.ts'
 
 function changed(live: Hardware, change: LiveChange): Hardware {
   const options = withPresets(live.options)

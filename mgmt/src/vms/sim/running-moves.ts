@@ -1,8 +1,8 @@
 import { type Duplex, duplexPair } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
 import { readLine } from '../../core/lib/read-line.ts'
+import type { Size } from '../../model/resource-pools/held-size.rules.ts'
 import { type Hardware, hardwareOf } from '../domain-xml/spec.ts'
-import type { Size } from '../resource-pools/held-size.rules.ts'
 import type { CopyState, Destination, MoveChannel, ObservedVm, RunningMoves, SendTask, VmSpec } from '../vm.driver.ts'
 
 /** The state that a live migration transfers for a simulated VM. */

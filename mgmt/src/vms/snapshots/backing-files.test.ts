@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { deepChainProblems } from '../../alerts/vm-health.rules.ts'
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
+import { VmClone } from '../../model/vms/vm.schema.ts'
+import { deepChainProblems } from '../../monitoring/alerts/vm-health.rules.ts'
 import { testCore } from '../../testing/core.ts'
 import { BY, testVms } from '../../testing/vms.ts'
-import { LIMITS } from '../hardware/limits.rules.ts'
-import { VmClone } from '../vm.schema.ts'
 import { SnapshotCreate } from './snapshot.schema.ts'
 
 const TOO_DEEP = 'at most 3 backing files'

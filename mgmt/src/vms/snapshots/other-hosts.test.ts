@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { openRecords } from '../../core/kinds/record-store.ts'
+import { VmClone } from '../../model/vms/vm.schema.ts'
 import { BY } from '../../testing/vms.ts'
 import { deleteVm, expectSnapshots, expectTidy, othersOf } from '../../testing/walk/checks.ts'
 import { WalkCluster } from '../../testing/walk/cluster.ts'
 import { OPERATIONS } from '../../testing/walk/operations.ts'
 import { WalkVm } from '../../testing/walk/vm.ts'
-import { VmClone } from '../vm.schema.ts'
 import { type Move, savedFirmwareRecord } from './snapshot.kind.ts'
 import { snapshotRecords } from './snapshot.store.ts'
 

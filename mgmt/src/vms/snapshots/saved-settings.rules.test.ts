@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { z } from 'zod'
+import { VmConfig } from '../../model/vms/vm.schema.ts'
 import { withCurrentSettings } from '../lifecycle/current-settings.rules.ts'
-import { VmConfig } from '../vm.schema.ts'
 import { SAVED_REFERENCES, usableSettings } from './saved-settings.rules.ts'
 
 /** The dotted paths of all fields in a JSON schema that are named like a reference. */

@@ -1,4 +1,4 @@
-import type { VmConfig } from '../vm.schema.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 
 /**
  * What happens when something that the settings in a snapshot refer to is deleted, or stays behind on another host. A

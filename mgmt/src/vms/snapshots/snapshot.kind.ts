@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { Description, Id } from '../../core/api/common.schema.ts'
 import { defineKind, defineRecord } from '../../core/kinds/declarations.ts'
 import { HeldSize } from '../../core/quotas/quota.schema.ts'
-import { VmConfig } from '../vm.schema.ts'
+import { VmConfig } from '../../model/vms/vm.schema.ts'
 import { SnapshotName } from './snapshot.schema.ts'
 
 const DiskFile = z.strictObject({ path: z.string(), format: z.enum(['qcow2', 'raw']) })

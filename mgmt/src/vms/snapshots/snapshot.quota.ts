@@ -1,7 +1,7 @@
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { heldSizeRecord } from '../../core/quotas/quota.kind.ts'
 import type { Amounts } from '../../core/quotas/quota.schema.ts'
-import { largerOf } from '../resource-pools/held-size.rules.ts'
+import { largerOf } from '../../model/resource-pools/held-size.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { SnapshotContext } from './snapshot.context.ts'
 import type { StoredSnapshot } from './snapshot.store.ts'

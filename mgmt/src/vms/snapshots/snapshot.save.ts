@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { checkLoss } from '../../core/loss/check-loss.ts'
-import { dataOfVm } from '../../protection/intent.rules.ts'
+import { dataOfVm } from '../intent.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { checkSpaceForOneMore, checkTake, whyNoMemoryOf } from './snapshot.checks.ts'
 import type { SnapshotContext, Work } from './snapshot.context.ts'

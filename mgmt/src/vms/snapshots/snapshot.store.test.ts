@@ -2,7 +2,7 @@ import { pino } from 'pino'
 import { expect, it } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
-import { VmConfig } from '../vm.schema.ts'
+import { VmConfig } from '../../model/vms/vm.schema.ts'
 import { snapshotRecords } from './snapshot.store.ts'
 
 const settings = (cpus: number) =>

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { type CachedRecords, cachedRecords } from '../../core/kinds/cached-records.ts'
 import type { StoredRecord } from '../../core/kinds/declarations.ts'
 import { openKind, type RecordKeeper } from '../../core/kinds/kind-store.ts'
-import type { VmConfig } from '../vm.schema.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { type SnapshotConfig, snapshotKind } from './snapshot.kind.ts'
 
 export type StoredSnapshot = StoredRecord<SnapshotConfig>

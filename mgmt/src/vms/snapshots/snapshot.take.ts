@@ -1,6 +1,6 @@
+import { heldSizeOf } from '../../model/resource-pools/held-size.rules.ts'
 import { switchFiles } from '../context/vm.locks.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
-import { heldSizeOf } from '../resource-pools/held-size.rules.ts'
 import { withRunningHardware } from '../restrictions/saved-memory.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { devicesOf } from './saved-settings.rules.ts'

@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { allSteps } from '../../core/lib/together.ts'
-import { vmKind } from '../vm.kind.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { devicesOf } from './saved-settings.rules.ts'
 import type { SnapshotContext } from './snapshot.context.ts'
 import { snapshotKind } from './snapshot.kind.ts'

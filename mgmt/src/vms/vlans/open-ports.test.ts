@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it, vi } from 'vitest'
+import { VmClone } from '../../model/vms/vm.schema.ts'
 import { INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
 import { BY, simPorts, testVms, UNTAGGED_ID } from '../../testing/vms.ts'
 import type { VmDriver } from '../vm.driver.ts'
-import { VmClone } from '../vm.schema.ts'
 import type { VmService } from '../vm.service.ts'
 
 /** Defines adapters as earlier versions did: without any VLAN setting. */

@@ -1,4 +1,4 @@
-import { LIMITS } from '../hardware/limits.rules.ts'
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import {
   bootDiskFirst,
   type DiskTrait,

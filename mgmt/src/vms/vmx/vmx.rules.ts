@@ -1,5 +1,5 @@
-import { BiosUuid, SerialNumber } from '../devices/devices.schema.ts'
-import { LIMITS } from '../hardware/limits.rules.ts'
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
+import { BiosUuid, SerialNumber } from '../../model/vms/devices.schema.ts'
 import { guestNamed, OTHER, UEFI_32_BIT } from '../import/guest.rules.ts'
 import {
   listed,

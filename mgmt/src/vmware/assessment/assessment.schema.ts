@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
-import { GuestType } from '../../vms/vm.schema.ts'
+import { GuestType } from '../../model/vms/vm.schema.ts'
 import { InventoryVm } from '../inventory.schema.ts'
 import { ASSUMPTIONS } from './assumptions.rules.ts'
 

@@ -1,5 +1,5 @@
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import { whyNotTheseBuses } from '../../vms/devices/devices.rules.ts'
-import { LIMITS } from '../../vms/hardware/limits.rules.ts'
 import type { ImportPlan } from '../../vms/import/plan.rules.ts'
 import { type Owners, whyMayNotBoot, whyNoBoot } from '../../vms/import/report.rules.ts'
 import { listed, short } from '../../vms/import/source.rules.ts'

@@ -1,5 +1,5 @@
 import { CPUS_PER_THREAD } from '../../cluster/placement/placement.rules.ts'
-import { freeMiB } from '../../host/memory/ledger.rules.ts'
+import { freeMiB } from '../../host/memory/budget.rules.ts'
 import { listed } from '../../vms/import/source.rules.ts'
 import type { AssessedVm, VmwareCapacity, VmwareFit } from './assessment.schema.ts'
 import { counted, sizeOf, sum } from './figures.rules.ts'

@@ -1,8 +1,8 @@
 import type { PlacementRuleConfig } from '../../cluster/affinity/affinity.schema.ts'
 import type { Resource } from '../../core/kinds/declarations.ts'
 import type { ResourceService } from '../../core/kinds/resource.service.ts'
+import type { ResourcePoolConfig } from '../../model/resource-pools/resource-pool.schema.ts'
 import type { NetworkConfig, NetworkCreate } from '../../network/network.schema.ts'
-import type { ResourcePoolConfig } from '../../vms/resource-pools/resource-pool.schema.ts'
 
 type Target<C> = Pick<ResourceService<C, Resource<C>, unknown>, 'list' | 'create' | 'update'>
 

@@ -1,4 +1,4 @@
-import type { Problem } from '../../alerts/problems.rules.ts'
+import type { Problem } from '../../monitoring/alerts/problems.rules.ts'
 import type { SourceStatus } from '../sources/source.driver.ts'
 import { SourceError } from '../sources/source.errors.ts'
 import { type Observed, observe, openSubject, statusOfSource, vmHere, type WaveContext } from './job.ts'

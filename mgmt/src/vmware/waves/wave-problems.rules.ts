@@ -1,4 +1,4 @@
-import type { Problem } from '../../alerts/problems.rules.ts'
+import type { Problem } from '../../monitoring/alerts/problems.rules.ts'
 import { listed } from '../../vms/import/source.rules.ts'
 import type { Wave } from './wave.kind.ts'
 import { waveRef } from './wave.rules.ts'

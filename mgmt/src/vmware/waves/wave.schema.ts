@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
 import { clockFields } from '../../core/lib/schedule.schema.ts'
-import { DiskBus } from '../../vms/devices/devices.schema.ts'
+import { DiskBus } from '../../model/vms/devices.schema.ts'
 
 export const MAX_VMS_IN_WAVE = 200
 

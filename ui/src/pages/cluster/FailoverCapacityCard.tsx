@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import type { Cluster, FailoverCapacity } from '../../../../mgmt/api-types.ts'
-import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { zonesOf } from '../../../../mgmt/src/cluster/zones/zone.rules.ts'
+import { runsVms } from '../../../../mgmt/src/model/members/role.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { failoverCapacity, highAvailability } from '../../api/failover-queries.ts'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Cluster, ClusterMember, VmRecoveryPreview } from '../../../../mgmt/api-types.ts'
-import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
+import { runsVms } from '../../../../mgmt/src/model/members/role.rules.ts'
 import { api } from '../../api/client.ts'
 import { toFailure } from '../../api/errors.ts'
 import { vmRecoveryPreview } from '../../api/failover-queries.ts'

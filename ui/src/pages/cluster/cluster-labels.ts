@@ -1,6 +1,6 @@
 import type { Cluster, ClusterMember, HostRole } from '../../../../mgmt/api-types.ts'
 import { spareVotes } from '../../../../mgmt/src/cluster/failover/report.rules.ts'
-import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
+import { runsVms } from '../../../../mgmt/src/model/members/role.rules.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 import { plural } from '../../util/units.ts'
 

@@ -1,5 +1,5 @@
 import type { Host } from '../../../../mgmt/api-types.ts'
-import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
+import { runsVms } from '../../../../mgmt/src/model/members/role.rules.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { TextLink } from '../../components/Link.tsx'
 import { Card } from '../../ui/Card.tsx'

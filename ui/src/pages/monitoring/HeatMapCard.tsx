@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { chartedMetrics, METRICS } from '../../../../mgmt/src/insights/metrics.rules.ts'
+import { chartedMetrics, METRICS } from '../../../../mgmt/src/monitoring/insights/metrics.rules.ts'
 import { heatMap } from '../../api/monitoring-queries.ts'
 import { SPANS } from '../../components/load/time-range.ts'
 import { useSearchParam } from '../../components/page.ts'

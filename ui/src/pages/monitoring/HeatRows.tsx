@@ -1,6 +1,6 @@
 import type { HeatMap } from '../../../../mgmt/api-types.ts'
-import { formatMetric, METRICS, type MetricName } from '../../../../mgmt/src/insights/metrics.rules.ts'
-import { BAD_FROM } from '../../../../mgmt/src/insights/pressure.rules.ts'
+import { formatMetric, METRICS, type MetricName } from '../../../../mgmt/src/monitoring/insights/metrics.rules.ts'
+import { BAD_FROM } from '../../../../mgmt/src/monitoring/insights/pressure.rules.ts'
 import { Link } from '../../components/Link.tsx'
 import { paths } from '../../util/paths.ts'
 

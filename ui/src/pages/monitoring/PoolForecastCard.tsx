@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import type { Pool } from '../../../../mgmt/api-types.ts'
-import { HISTORY_SECONDS } from '../../../../mgmt/src/insights/forecast.rules.ts'
+import { HISTORY_SECONDS } from '../../../../mgmt/src/monitoring/insights/forecast.rules.ts'
 import { poolForecasts, poolMetrics } from '../../api/monitoring-queries.ts'
 import { MetricChart } from '../../components/MetricChart.tsx'
 import { QueryState } from '../../components/QueryState.tsx'

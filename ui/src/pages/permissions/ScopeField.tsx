@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { projectIdOf } from '../../../../mgmt/src/core/api/project-id.ts'
-import { folderPath } from '../../../../mgmt/src/vms/folders/folder.rules.ts'
+import { folderPath } from '../../../../mgmt/src/model/folders/folder.rules.ts'
 import type { GrantScope } from '../../api/access-queries.ts'
 import { useProjects } from '../../api/access-queries.ts'
 import { queries } from '../../api/queries.ts'

@@ -1,5 +1,5 @@
 import type { ResourcePool } from '../../../../mgmt/api-types.ts'
-import { childrenOf, pathTo } from '../../../../mgmt/src/vms/resource-pools/tree.rules.ts'
+import { childrenOf, pathTo } from '../../../../mgmt/src/model/resource-pools/tree.rules.ts'
 import { readAll } from '../../api/query.ts'
 
 export const resourcePoolsQuery = () => readAll(['resource-pools', 'list'], '/resource-pools')

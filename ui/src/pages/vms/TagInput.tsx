@@ -1,6 +1,6 @@
 import { X } from 'lucide-react'
 import { type KeyboardEvent, useState } from 'react'
-import { LIMITS } from '../../../../mgmt/src/vms/hardware/limits.rules.ts'
+import { LIMITS } from '../../../../mgmt/src/model/hardware/limits.rules.ts'
 import { useFieldProps } from '../../ui/Field.tsx'
 
 type Props = { value: readonly string[]; onChange: (tags: readonly string[]) => void }

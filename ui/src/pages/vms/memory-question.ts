@@ -6,7 +6,7 @@ import {
   judgeChange,
   judgeShortage,
   promisedMiB,
-} from '../../../../mgmt/src/host/memory/ledger.rules.ts'
+} from '../../../../mgmt/src/host/memory/budget.rules.ts'
 import { api } from '../../api/client.ts'
 import { queries, seesHosts } from '../../api/queries.ts'
 import { queryClient } from '../../api/query-client.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { VmUpdate } from '../../../../mgmt/src/vms/vm.schema.ts'
+import { VmUpdate } from '../../../../mgmt/src/model/vms/vm.schema.ts'
 import { changesOf, settingsIssues, settingsOf } from './settings.ts'
 
 const vm = {

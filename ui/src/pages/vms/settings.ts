@@ -1,5 +1,5 @@
 import type { Vm, VmUpdate } from '../../../../mgmt/api-types.ts'
-import { isWithin, LIMITS } from '../../../../mgmt/src/vms/hardware/limits.rules.ts'
+import { isWithin, LIMITS } from '../../../../mgmt/src/model/hardware/limits.rules.ts'
 import { nameProblem } from '../names.ts'
 import type { VmDraft } from './create/draft.ts'
 import { tagsProblem } from './create/validate.ts'

@@ -7,7 +7,7 @@ import type {
   VmNicUpdate,
   VmUpdate,
 } from '../../../../mgmt/api-types.ts'
-import type { VmAction } from '../../../../mgmt/src/vms/vm.schema.ts'
+import type { VmAction } from '../../../../mgmt/src/model/vms/vm.schema.ts'
 import { api } from '../../api/client.ts'
 import { byId, taggedEntry } from '../../api/current.ts'
 import type { MemoryQuery } from './memory-question.ts'

@@ -1,5 +1,5 @@
 import type { Folder, Vm, Volume } from '../../../../mgmt/api-types.ts'
-import { withDescendants } from '../../../../mgmt/src/vms/folders/folder.rules.ts'
+import { withDescendants } from '../../../../mgmt/src/model/folders/folder.rules.ts'
 import { NO_FOLDER, outside } from './folders/folder-tree.ts'
 
 /** In the filter by status, templates are not among the VMs that are off. */

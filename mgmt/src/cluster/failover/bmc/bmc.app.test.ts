@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { FailoverState } from '../../../model/members/failover.schema.ts'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../../testing/simulated-hosts.ts'
-import type { FailoverState } from '../failover.schema.ts'
 import type { BmcTest } from './bmc.schema.ts'
 
 /** Whole services with etcd, and simulated BMCs. */

@@ -1,6 +1,7 @@
 /** When a host is powered off through its BMC, and by whom. None of this affects safety, only needless outages. Pure. */
+
+import type { Lease } from '../../../model/members/failover.schema.ts'
 import { losesQuorum, type Observer, type Times, takeOverDelayOf, type Watch } from '../failover.rules.ts'
-import type { Lease } from '../failover.schema.ts'
 import type { StoredBmc } from './bmc.schema.ts'
 
 export const BMC_TIMES = {

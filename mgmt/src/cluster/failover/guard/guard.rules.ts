@@ -1,6 +1,7 @@
 /** What the service and the guard tell each other, and when the guard fences its host. Pure. */
+
+import type { Lease } from '../../../model/members/failover.schema.ts'
 import type { Times } from '../failover.rules.ts'
-import type { Lease } from '../failover.schema.ts'
 
 /** The part of a lease that the service decides. */
 export type Draft = Omit<Lease, 'turn' | 'guard' | 'fenced' | 'revokedBy'>

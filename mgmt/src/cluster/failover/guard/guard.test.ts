@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import type { Lease } from '../../../model/members/failover.schema.ts'
 import { TIMES } from '../failover.rules.ts'
-import type { Lease } from '../failover.schema.ts'
 import type { GuardState, Instruction, Order } from './guard.rules.ts'
 import { createGuard } from './guard.ts'
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Lease } from '../../../model/members/failover.schema.ts'
 import { type Times, takeOverDelay } from '../failover.rules.ts'
-import type { Lease } from '../failover.schema.ts'
 import {
   binds,
   type Draft,

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { HeaderResponse } from '../../../core/store/replicated/messages.ts'
+import type { Lease } from '../../../model/members/failover.schema.ts'
 import { toBase64 } from '../../../system/etcd/client.ts'
 import { etcdMembers } from '../../../testing/etcd.ts'
-import type { Lease } from '../failover.schema.ts'
 import { etcdLink } from './link.etcd.ts'
 
 const lease: Lease = { format: 1, hostId: 'a', turn: '1', generation: 1, yields: true, vmIds: [], problem: null }

@@ -1,6 +1,6 @@
 import { RangeResponse, TxnResponse } from '../../../core/store/replicated/messages.ts'
+import type { Lease } from '../../../model/members/failover.schema.ts'
 import { type Endpoint, type EtcdClient, toBase64 } from '../../../system/etcd/client.ts'
-import type { Lease } from '../failover.schema.ts'
 import type { EtcdAccess } from './guard.files.ts'
 import { isMarked } from './guard.rules.ts'
 import type { LeaseLink } from './guard.ts'

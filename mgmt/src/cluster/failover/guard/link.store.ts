@@ -1,6 +1,6 @@
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import type { Store } from '../../../core/store/store.ts'
-import { vmKind } from '../../../vms/vm.kind.ts'
+import { vmKind } from '../../../model/vms/vm.kind.ts'
 import { failoverStore } from '../failover.store.ts'
 import { isMarked } from './guard.rules.ts'
 import type { LeaseLink } from './guard.ts'

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { storageFencingProblems } from '../../../alerts/high-availability.rules.ts'
+import type { FailoverState } from '../../../model/members/failover.schema.ts'
+import { storageFencingProblems } from '../../../monitoring/alerts/high-availability.rules.ts'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../../testing/simulated-hosts.ts'
-import type { FailoverState } from '../failover.schema.ts'
 import type { PoolFencing } from './storage-fencing.schema.ts'
 
 /** Whole services with etcd, and simulated pools. */

@@ -2,10 +2,10 @@ import { defineRecord } from '../../../core/kinds/declarations.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import type { Store } from '../../../core/store/store.ts'
+import { leaseRecord } from '../../../model/members/failover.kind.ts'
+import { vmKind } from '../../../model/vms/vm.kind.ts'
 import { poolFencingRecord } from '../../../storage/fencing/fence.kind.ts'
 import { volumeKind } from '../../../storage/storage.kind.ts'
-import { vmKind } from '../../../vms/vm.kind.ts'
-import { leaseRecord } from '../failover.kind.ts'
 import { Registration } from './storage-fencing.schema.ts'
 
 /** By `registrationId`. */

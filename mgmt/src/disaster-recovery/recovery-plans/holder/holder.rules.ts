@@ -1,4 +1,4 @@
-import type { Problem } from '../../../alerts/problems.rules.ts'
+import type { Problem } from '../../../monitoring/alerts/problems.rules.ts'
 import type { Site } from '../../../sites/site.schema.ts'
 import type { START_LOCKS } from '../../../vms/vm.rules.ts'
 import type { ReplicationConfig } from '../../replication/replication.schema.ts'

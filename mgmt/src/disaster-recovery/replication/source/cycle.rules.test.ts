@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { AUDIT_MS } from '../../../vms/backup/driver/tracking.rules.ts'
+import { AUDIT_MS } from '../../../storage/tracking/checkpoint.rules.ts'
 import { baseOf, decodePosition, REASONS, snapshotUse } from './cycle.rules.ts'
 
 const stored = { id: 'replication', name: 'b', backupId: '', sizes: {}, auditedAt: new Date(0).toISOString() }

@@ -1,4 +1,4 @@
-import { AUDIT_MS } from '../../../vms/backup/driver/tracking.rules.ts'
+import { AUDIT_MS } from '../../../storage/tracking/checkpoint.rules.ts'
 import type { CaptureRequest, Checkpoint } from '../../../vms/recoverable/recoverable.port.ts'
 
 /** The name of a commit. The target only stores it, so the source needs no record of cycles with an unknown outcome. */

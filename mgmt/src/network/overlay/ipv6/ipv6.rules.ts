@@ -1,4 +1,4 @@
-import { addressOf, isInCidr, normalCidr, numberOf } from '../../security/address.rules.ts'
+import { addressOf, isInCidr, normalCidr, numberOf } from '../../../core/lib/address.rules.ts'
 
 /** IPv6 addresses in overlay networks, which every host derives without coordination (ADR 89). Pure. */
 

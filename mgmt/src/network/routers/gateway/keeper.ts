@@ -1,6 +1,6 @@
-import { memberRecord } from '../../../cluster/membership/member.kind.ts'
 import type { Core } from '../../../core/api/ports.ts'
 import { openRecords, type Revised } from '../../../core/kinds/record-store.ts'
+import { memberRecord } from '../../../model/members/member.kind.ts'
 import type { RouterDriver } from '../router.driver.ts'
 import type { RouterRecord } from '../routing.plan.ts'
 import { type Claim, nextClaim, reachOf, TIMES } from './election.rules.ts'

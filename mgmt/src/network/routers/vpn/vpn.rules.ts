@@ -1,7 +1,7 @@
+import { isInCidr } from '../../../core/lib/address.rules.ts'
 import { isAddress, isPrivate, PRIVATE, parseSubnet } from '../../../core/lib/ipv4.ts'
 import { gatewayOf } from '../../nat.rules.ts'
 import { addressAt, freeNumber, numberAt } from '../../overlay/overlay.rules.ts'
-import { isInCidr } from '../../security/address.rules.ts'
 import type { RouterConfig } from '../router.schema.ts'
 import { externalAddressOf } from '../routing.plan.ts'
 import { sharePorts } from '../translations/ranges.rules.ts'

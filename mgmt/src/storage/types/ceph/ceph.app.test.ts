@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { HostDisk } from '../../../host/disks/disk.schema.ts'
 import { testApp } from '../../../testing/app.ts'
+import type { HostDisk } from '../../disks/disk.schema.ts'
 import { storageRecords } from '../../storage.store.ts'
 import type { CephCluster } from './cluster.schema.ts'
 

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { totalmem } from 'node:os'
 import { ApiError } from '../../../core/api/errors.ts'
 import { together } from '../../../core/lib/together.ts'
+import { memoryPerDisk } from '../../../host/memory/ceph-memory.rules.ts'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import { newKey } from '../../../system/ceph/new-key.ts'
@@ -13,7 +14,6 @@ import * as rules from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
 import { keyring } from './config.rules.ts'
 import { groupsFor } from './groups.rules.ts'
-import { memoryPerDisk } from './memory.rules.ts'
 
 /** Creates and removes a managed Ceph cluster on this host. */
 

@@ -1,4 +1,4 @@
-import { type Disk, diskWithId, requireBlank } from '../../../host/disks/disk.rules.ts'
+import { type Disk, diskWithId, requireBlank } from '../../disks/disk.rules.ts'
 import type { PoolRef } from '../pool.types.ts'
 import { localDisks } from './ceph.disks.ts'
 

@@ -1,8 +1,8 @@
 import { totalmem } from 'node:os'
+import { memoryPerDisk } from '../../../host/memory/ceph-memory.rules.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import { readText } from '../../../system/files/files.ts'
 import { withMemoryTarget } from './config.rules.ts'
-import { memoryPerDisk } from './memory.rules.ts'
 
 /** Keeps the memory target of this host's OSDs in line with their number. The returned function is idempotent. */
 export function memoryUpkeep() {

@@ -1,5 +1,5 @@
 import { ApiError } from '../../../core/api/errors.ts'
-import type { HostDisk } from '../../../host/disks/disk.schema.ts'
+import type { HostDisk } from '../../disks/disk.schema.ts'
 import type { PoolPeers } from '../../pools/pool.peers.ts'
 import type { PoolRef, PoolTask } from '../pool.types.ts'
 import type { OtherHosts } from './ceph.cluster.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import { cephMemoryBytes, memoryPerDisk } from '../../../host/memory/ceph-memory.rules.ts'
 import { groupsFor } from './groups.rules.ts'
-import { cephMemoryBytes, memoryPerDisk } from './memory.rules.ts'
 import { ruleFor } from './placement.rules.ts'
 
 const GIB = 1024 ** 3

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test, vi } from 'vitest'
 import { newId } from '../../../core/lib/id.ts'
-import { labelOfHost, POOL_LABEL } from '../../../host/disks/pool-owner.rules.ts'
+import { labelOfHost, POOL_LABEL } from '../../disks/pool-owner.rules.ts'
 import { createDiskType } from './pool.type.disk.ts'
 
 /** A disk that two hosts see, and what was done to it. */

@@ -1,6 +1,6 @@
 import { ApiError } from '../../../core/api/errors.ts'
-import { type Disk, diskWithId, requireBlank, requireUnused } from '../../../host/disks/disk.rules.ts'
-import { claimedDisk, isOfOtherHost } from '../../../host/disks/pool-owner.rules.ts'
+import { type Disk, diskWithId, requireBlank, requireUnused } from '../../disks/disk.rules.ts'
+import { claimedDisk, isOfOtherHost } from '../../disks/pool-owner.rules.ts'
 import { createSimType, type SimTypeOptions } from '../pool.type.sim.ts'
 import type { PoolType } from '../pool.types.ts'
 import type { DiskSource } from './source.schema.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { HostDisk } from '../../../host/disks/disk.schema.ts'
 import { testApp } from '../../../testing/app.ts'
+import type { HostDisk } from '../../disks/disk.schema.ts'
 
 it('a thin pool is made on a blank disk, stores thin volumes only, and grows by another disk', async () => {
   const server = await testApp()

@@ -1,6 +1,6 @@
 import { ApiError } from '../../../core/api/errors.ts'
-import { isCheckpoint } from '../../../vms/backup/driver/tracking.rules.ts'
 import type { DiskFile } from '../../storage.driver.ts'
+import { isCheckpoint } from '../../tracking/checkpoint.rules.ts'
 import type { PoolSource } from '../source.schema.ts'
 import type { LvmThinSource } from './source.schema.ts'
 

@@ -1,7 +1,7 @@
 import { inspectDisks } from '../../../../../installer/execute/serving.ts'
 import { ApiError } from '../../../core/api/errors.ts'
-import { diskWithId, type PoolOnDisks, requireBlank } from '../../../host/disks/disk.rules.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
+import { diskWithId, type PoolOnDisks, requireBlank } from '../../disks/disk.rules.ts'
 import type { OnDevices } from '../../encryption/pool.type.encrypted.ts'
 import type { Space } from '../../storage.driver.ts'
 import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'

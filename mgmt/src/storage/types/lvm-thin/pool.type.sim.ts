@@ -1,5 +1,5 @@
 import { ApiError } from '../../../core/api/errors.ts'
-import { diskWithId, requireBlank } from '../../../host/disks/disk.rules.ts'
+import { diskWithId, requireBlank } from '../../disks/disk.rules.ts'
 import { hasFiles, type PoolDriver, type VolumeDriver } from '../../storage.driver.ts'
 import type { SimulatedDisks } from '../disk/pool.type.sim.ts'
 import { createSimType, type SimTypeOptions } from '../pool.type.sim.ts'

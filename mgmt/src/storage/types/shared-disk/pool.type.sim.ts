@@ -1,5 +1,5 @@
 import { ApiError } from '../../../core/api/errors.ts'
-import { diskWithId, requireBlank } from '../../../host/disks/disk.rules.ts'
+import { diskWithId, requireBlank } from '../../disks/disk.rules.ts'
 import { simFence } from '../../fencing/fence.sim.ts'
 import { hasFiles } from '../../storage.driver.ts'
 import type { SimulatedDisks } from '../disk/pool.type.sim.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { HostDisk } from '../../../host/disks/disk.schema.ts'
 import { testCluster } from '../../../testing/cluster.ts'
+import type { HostDisk } from '../../disks/disk.schema.ts'
 import type { Pool } from '../../storage.schema.ts'
 
 it('a disk of a storage system becomes a pool that both hosts of a cluster use', async () => {

@@ -1,5 +1,5 @@
 import { ApiError } from '../../../core/api/errors.ts'
-import { type Disk, isSeenByOthers } from '../../../host/disks/disk.rules.ts'
+import { type Disk, isSeenByOthers } from '../../disks/disk.rules.ts'
 import { hostTag, ownersIn, partOf, placeOf } from '../lvm-thin/lvm-thin.rules.ts'
 import type { SharedDiskSource } from './source.schema.ts'
 

@@ -1,5 +1,5 @@
+import { conflictRecord } from '../../../cluster/failover/vm-failover.kind.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
-import { conflictRecord } from '../../../vms/failover/failover.kind.ts'
 import type { StoredVm } from '../../../vms/vm.store.ts'
 import { elapsed, within } from '../clock.ts'
 import { NOTICED_MS } from '../host.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { bmcRecord } from '../../../cluster/failover/bmc/bmc.store.ts'
-import { leaseRecord } from '../../../cluster/failover/failover.kind.ts'
 import { keyOf } from '../../../core/kinds/keys.ts'
+import { leaseRecord } from '../../../model/members/failover.kind.ts'
 import { storedBmcOf } from './bmcs.ts'
 import type { Scenario, Scene } from './scenarios.ts'
 

@@ -3,7 +3,7 @@ import type { ProtectionPort } from '../../../cluster/failover/protection.port.t
 import { ApiError } from '../../../core/api/errors.ts'
 import { keyOf } from '../../../core/kinds/keys.ts'
 import type { Condition, Store } from '../../../core/store/store.ts'
-import { vmKind } from '../../../vms/vm.kind.ts'
+import { vmKind } from '../../../model/vms/vm.kind.ts'
 import { areConnected, world } from '../machines.ts'
 import { Computer } from './computer.ts'
 import { POOL_ID, poolOf } from './pools.ts'

@@ -1,4 +1,4 @@
-import { attribute, type El, el, elements, find, parseXml, put, writeXml } from '../../domain-xml/el.ts'
+import { attribute, type El, el, elements, find, parseXml, put, writeXml } from '../../../core/lib/xml.ts'
 import { pathOf } from '../../domain-xml/source.ts'
 import { alias, aliasOf } from '../../domain-xml/spec.ts'
 import type { BackupDisk } from './backup.driver.ts'

@@ -3,6 +3,7 @@ import type { DiskSource } from '../../../backups/repository.port.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import { inTurnsByKey } from '../../../core/lib/in-turn.ts'
 import { pollUntil } from '../../../core/lib/retry.ts'
+import { isCheckpoint, layersWithChanges, storesBitmaps } from '../../../storage/tracking/checkpoint.rules.ts'
 import * as bitmaps from '../../../system/disks/qemu-img.bitmaps.ts'
 import type { NbdServer } from '../../../system/disks/qemu-nbd.ts'
 import { listNames, removeTree } from '../../../system/files/files.ts'
@@ -20,7 +21,6 @@ import { beginViews, endViews, lastingViews, type Monitor, viewName } from './di
 import { dirtyRanges } from './dirty-ranges.ts'
 import { linkedDisks } from './linked-disks.ts'
 import { watchScratch } from './scratch.ts'
-import { isCheckpoint, layersWithChanges, storesBitmaps } from './tracking.rules.ts'
 
 /** Each has a directory for each captured VM, named like its AppArmor profile (share/limiquantix/apparmor/guest). */
 const SOCKETS = '/run/limiquantix/backup'

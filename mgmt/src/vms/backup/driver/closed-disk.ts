@@ -1,8 +1,8 @@
 import type { DiskSource } from '../../../backups/repository.port.ts'
 import type { DiskFile } from '../../../storage/storage.port.ts'
+import { storesBitmaps } from '../../../storage/tracking/checkpoint.rules.ts'
 import { addBitmap, mergeBitmap, type TrackedLayer } from '../../../system/disks/qemu-img.bitmaps.ts'
 import { type NbdServer, serveDisk } from '../../../system/disks/qemu-nbd.ts'
-import { storesBitmaps } from './tracking.rules.ts'
 
 interface Tracking {
   /** The files with the changes that `source.bitmap` stands for, top first. */

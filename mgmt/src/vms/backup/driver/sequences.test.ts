@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it, onTestFailed, onTestFinished } from 'vitest'
+import { layersWithChanges } from '../../../storage/tracking/checkpoint.rules.ts'
 import { removeBitmap, storedLayers } from '../../../system/disks/qemu-img.bitmaps.ts'
 import { commit, createOverlay } from '../../../system/disks/qemu-img.layers.ts'
 import { createQcow2, info } from '../../../system/disks/qemu-img.ts'
@@ -13,7 +14,6 @@ import { cheapRepository } from '../../../testing/backups/repository.ts'
 import { randomFrom } from '../../../testing/simulation/random.ts'
 import { changesOfDisks } from './changes.ts'
 import { serveClosedDisk } from './closed-disk.ts'
-import { layersWithChanges } from './tracking.rules.ts'
 
 /** Without libvirt, which makes it cheap. The container test `backups` runs a few sequences on a VM. */
 

@@ -1,8 +1,8 @@
 import { formatSize } from '../../../core/lib/size.ts'
-import type { VmDisk, VmNic } from '../../devices/device-config.schema.ts'
+import type { VmDisk, VmNic } from '../../../model/vms/device-config.schema.ts'
+import type { VmConfig } from '../../../model/vms/vm.schema.ts'
 import { busOf, modelOf } from '../../devices/devices.rules.ts'
 import { OPTION_NAMES, withPresets } from '../../hardware/hardware.rules.ts'
-import type { VmConfig } from '../../vm.schema.ts'
 
 /** Says how two configs of a VM differ. It compares every field, so a new one is named without being listed here. */
 

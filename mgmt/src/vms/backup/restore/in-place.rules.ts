@@ -1,6 +1,6 @@
+import type { VmConfig } from '../../../model/vms/vm.schema.ts'
 import { replacing } from '../../hardware/hardware.rules.ts'
 import { withCurrentSettings } from '../../lifecycle/current-settings.rules.ts'
-import type { VmConfig } from '../../vm.schema.ts'
 
 /** The restored disks, and in their former positions those that were excluded from the backup and that the VM still has. */
 export function withExcludedDisks(

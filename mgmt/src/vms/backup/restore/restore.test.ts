@@ -1,10 +1,10 @@
 import { once } from 'node:events'
 import { describe, expect, it, vi } from 'vitest'
+import { firmwareRecord } from '../../../cluster/failover/vm-failover.kind.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import { newId } from '../../../core/lib/id.ts'
 import { testVmBackups } from '../../../testing/vm-backups.ts'
 import { BY } from '../../../testing/vms.ts'
-import { firmwareRecord } from '../../failover/failover.kind.ts'
 
 const TWO_DISKS = { disks: [{ sizeGiB: 1 }, { sizeGiB: 2 }] }
 

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { openKind } from '../../../core/kinds/kind-store.ts'
+import { vmKind } from '../../../model/vms/vm.kind.ts'
+import type { VmConfig } from '../../../model/vms/vm.schema.ts'
 import { actionOn, type BackupSite, backupSite } from '../../../testing/backups/site.ts'
 import { differingPaths, fullVmConfig } from '../../../testing/full-vm-config.ts'
 import { SMALL_VM } from '../../../testing/stored-values.ts'
 import { uploadedIso } from '../../../testing/tenants.ts'
 import { CURRENT_SETTINGS } from '../../lifecycle/current-settings.rules.ts'
-import { vmKind } from '../../vm.kind.ts'
-import type { VmConfig } from '../../vm.schema.ts'
 
 /** A VM with every field set is backed up once, and comes back in each way. The tests build on each other. */
 

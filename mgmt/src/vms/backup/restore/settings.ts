@@ -1,18 +1,18 @@
-import { projectKind } from '../../../access/projects/project.kind.ts'
-import { isAvailableIn } from '../../../access/projects/sharing.rules.ts'
+import type { VmRestore } from '../../../backups/catalog/restore.schema.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import { DEFAULT_PROJECT_ID, isSameProject, projectIdOf } from '../../../core/api/project-id.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
+import { projectKind } from '../../../model/projects/project.kind.ts'
+import { isAvailableIn } from '../../../model/projects/sharing.rules.ts'
+import { resourcePoolKind } from '../../../model/resource-pools/resource-pool.kind.ts'
+import type { VmConfig } from '../../../model/vms/vm.schema.ts'
 import { networkKind, overlayNetworkKind } from '../../../network/network.kind.ts'
 import { keepingNetworks } from '../../cloud-init/networks.rules.ts'
 import { newMac } from '../../context/vm.checks.ts'
 import { withoutAddresses } from '../../devices/device-config.ts'
 import { newGeneration } from '../../devices/identity.ts'
-import { resourcePoolKind } from '../../resource-pools/resource-pool.kind.ts'
-import type { VmConfig } from '../../vm.schema.ts'
 import type { BackupContext } from '../backup.context.ts'
 import { type Manifest, volumeIn } from '../contents.rules.ts'
-import type { VmRestore } from '../restore.schema.ts'
 
 /** Adapts the settings in a backup to a host that may lack what they refer to. */
 

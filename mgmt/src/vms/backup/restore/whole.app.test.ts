@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { failoverSettingsRecord } from '../../../cluster/failover/failover.kind.ts'
-import { FailoverSettings } from '../../../cluster/failover/failover.schema.ts'
 import { openSingleton } from '../../../core/kinds/record-store.ts'
+import { failoverSettingsRecord } from '../../../model/members/failover.kind.ts'
+import { FailoverSettings } from '../../../model/members/failover.schema.ts'
+import type { Vm } from '../../../model/vms/vm.schema.ts'
 import type { Volume } from '../../../storage/storage.schema.ts'
 import { actionOn, type BackupSite, backupSite } from '../../../testing/backups/site.ts'
-import type { Vm } from '../../vm.schema.ts'
 
 /** What a restore keeps beside the config of its VM, and what it says beforehand. */
 

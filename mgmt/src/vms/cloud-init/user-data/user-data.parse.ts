@@ -1,5 +1,5 @@
-import { CLOUD_INIT_LIMITS } from '../cloud-init.rules.ts'
-import { readSshKeys } from '../ssh-key.rules.ts'
+import { CLOUD_INIT_LIMITS } from '../../../model/guest/cloud-init.rules.ts'
+import { readSshKeys } from '../../../model/guest/ssh-key.rules.ts'
 import { checkSettings, readSettings } from './cloud-config.parse.ts'
 import { refuseNetworkSettings } from './network.parse.ts'
 import { ARCHIVE, CLOUD_CONFIG, type Part, partsOf, SCRIPT, TEMPLATE } from './parts.parse.ts'

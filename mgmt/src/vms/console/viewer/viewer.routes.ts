@@ -1,9 +1,9 @@
-import { holderOf } from '../../../core/api/access.ts'
+import { consumerOf } from '../../../core/api/access.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Routes } from '../../../core/api/http.ts'
 import { operationsOf } from '../../../core/api/operations.ts'
+import type { Vm } from '../../../model/vms/vm.schema.ts'
 import { whyNot } from '../../vm.rules.ts'
-import type { Vm } from '../../vm.schema.ts'
 import type { VmService } from '../../vm.service.ts'
 import { viewerFile } from './viewer-file.rules.ts'
 import type { Viewers } from './viewers.ts'
@@ -32,7 +32,7 @@ export function viewerRoutes(service: Pick<VmService, 'get'>, viewers: Viewers):
         const reason = whyNot('console', vm)
         if (reason !== undefined) throw new ApiError('illegal_state', reason)
         const open = other && ((signal: AbortSignal) => other.connect('console/vnc', signal))
-        const access = await viewers.admit(vm.id, () => request.stillAllowed(), holderOf(request), open)
+        const access = await viewers.admit(vm.id, () => request.stillAllowed(), consumerOf(request), open)
         const file = viewerFile(vm.name, request.hostname, access)
         return reply
           .type('application/x-virt-viewer')

@@ -7,7 +7,7 @@ import { ACCESS_CHECK_MS } from '../../../core/api/access.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import { limitConnections, markAuthenticated } from '../../../core/http/limits.ts'
 import { repeatEvery } from '../../../core/lib/repeat.ts'
-import { type Holder, SYSTEM } from '../../../core/shares/share.rules.ts'
+import { type Consumer, SYSTEM } from '../../../core/shares/share.rules.ts'
 import { createShares, type Release } from '../../../core/shares/shares.ts'
 import type { IdentityPort } from '../../../host/certificate/certificate.port.ts'
 import { enterScreen, shareScreen } from './rfb.ts'
@@ -41,12 +41,12 @@ export interface ViewerAccess {
 /** Native VNC clients. The port is open only while a connection is expected or in use. */
 export interface Viewers {
   /** Admits one connection to the screen of a VM, for as long as `stillAllowed`. `open` is for one on another host. */
-  admit(vmId: string, stillAllowed: () => boolean, holder?: Holder, open?: OpenScreen): Promise<ViewerAccess>
+  admit(vmId: string, stillAllowed: () => boolean, consumer?: Consumer, open?: OpenScreen): Promise<ViewerAccess>
   close(): void
 }
 
 export function createViewers(
-  openScreen: (vmId: string, signal: AbortSignal, holder: Holder) => Promise<Duplex>,
+  openScreen: (vmId: string, signal: AbortSignal, consumer: Consumer) => Promise<Duplex>,
   log: Logger,
   port = VIEWER_PORT,
   identity: IdentityPort['trustedContext'] = () => undefined,
@@ -118,13 +118,13 @@ export function createViewers(
   }
 
   return {
-    async admit(vmId, stillAllowed, holder = SYSTEM, open = signal => openScreen(vmId, signal, holder)) {
+    async admit(vmId, stillAllowed, consumer = SYSTEM, open = signal => openScreen(vmId, signal, consumer)) {
       const username = randomBytes(8).toString('hex')
       const password = randomBytes(24).toString('base64url')
       const expire = () => {
         if (tickets.has(username)) forget(username)
       }
-      const release = shares.add(holder, { evict: expire })
+      const release = shares.add(consumer, { evict: expire })
       tickets.set(username, { open, password: Buffer.from(password), stillAllowed, release })
       setTimeout(expire, TICKET_MS).unref()
       try {

@@ -1,10 +1,10 @@
 import { ApiError } from '../../../core/api/errors.ts'
+import type { WindowsCustomisation, WindowsInstallation } from '../../../model/guest/setup.schema.ts'
+import { computerNameFrom, computerNameProblem, passwordProblem } from '../../../model/guest/windows.rules.ts'
+import type { VmConfig, VmCreate } from '../../../model/vms/vm.schema.ts'
 import { consecutiveAddresses } from '../../clones/clone.rules.ts'
-import type { VmConfig, VmCreate } from '../../vm.schema.ts'
 import { cloneNames } from '../clone-names.rules.ts'
-import type { WindowsCustomisation, WindowsInstallation } from './setup.schema.ts'
 import type { Answers } from './setup.store.ts'
-import { computerNameFrom, computerNameProblem, passwordProblem } from './windows.rules.ts'
 
 /** From a request to the answers for one VM. Everything that would stop Setup half-way is refused here. */
 

@@ -1,6 +1,6 @@
 import type { Routes } from '../../../core/api/http.ts'
 import { operationsOf } from '../../../core/api/operations.ts'
-import { VmWindowsSetup } from './setup.schema.ts'
+import { VmWindowsSetup } from '../../../model/guest/setup.schema.ts'
 import type { WindowsSetupService } from './setup.service.ts'
 
 export function windowsSetupRoutes(service: WindowsSetupService): Routes {

@@ -1,8 +1,8 @@
+import type { VmWindowsSetup } from '../../../model/guest/setup.schema.ts'
 import { isOff } from '../../power/vm.power.ts'
 import type { VmBasics, VmContext } from '../../vm.context.ts'
 import { pressBootKeys } from './boot-key.ts'
 import { problemsIn } from './scripts.rules.ts'
-import type { VmWindowsSetup } from './setup.schema.ts'
 
 type Context = VmBasics & Pick<VmContext, 'require' | 'own' | 'follow' | 'hooks' | 'reconcile' | 'edit' | 'learn'>
 

@@ -2,8 +2,8 @@ import { z } from 'zod'
 import { defineRecord } from '../../../core/kinds/declarations.ts'
 import { openRecords, type Records } from '../../../core/kinds/record-store.ts'
 import type { Store } from '../../../core/store/store.ts'
-import { GuestNetwork } from '../../cloud-init/cloud-init.schema.ts'
-import { WindowsCustomisation, WindowsInstallation } from './setup.schema.ts'
+import { GuestNetwork } from '../../../model/guest/cloud-init.schema.ts'
+import { WindowsCustomisation, WindowsInstallation } from '../../../model/guest/setup.schema.ts'
 
 const Answers = WindowsCustomisation.extend({
   computerName: z.string(),

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
+import { type El, elements, find, parseXml, text } from '../../../core/lib/xml.ts'
+import { WindowsCustomisation, WindowsInstallation } from '../../../model/guest/setup.schema.ts'
+import { type VmConfig, VmCreate } from '../../../model/vms/vm.schema.ts'
 import { testSpec } from '../../../testing/domain-spec.ts'
-import { type El, elements, find, parseXml, text } from '../../domain-xml/el.ts'
-import { type VmConfig, VmCreate } from '../../vm.schema.ts'
 import { answersFor, answersForInstallation } from './answers.rules.ts'
 import { PREPARE_COMMAND, problemsIn, reportLine } from './scripts.rules.ts'
-import { WindowsCustomisation, WindowsInstallation } from './setup.schema.ts'
 import { answerFile, setupFiles } from './unattend.rules.ts'
 
 const { id } = testSpec()

@@ -1,8 +1,8 @@
-import { type El, el, writeXml } from '../../domain-xml/el.ts'
-import type { VmConfig } from '../../vm.schema.ts'
+import { type El, el, writeXml } from '../../../core/lib/xml.ts'
+import { defaultEdition, WINDOWS_VERSIONS } from '../../../model/guest/windows.rules.ts'
+import type { VmConfig } from '../../../model/vms/vm.schema.ts'
 import { PREPARE_COMMAND, setupScripts } from './scripts.rules.ts'
 import type { Answers } from './setup.store.ts'
-import { defaultEdition, WINDOWS_VERSIONS } from './windows.rules.ts'
 
 /** The answer file, by Microsoft's Unattended Windows Setup Reference. Setup refuses most settings that are empty. */
 

@@ -1,5 +1,6 @@
 import { ApiError, notFound } from '../../../core/api/errors.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import type { PowerState } from '../../../model/vms/vm.schema.ts'
 import type { DiskFile } from '../../../storage/storage.port.ts'
 import type { CopyTask } from '../../../storage/volumes/layer.port.ts'
 import { type Handover, handoverOf } from '../../backup/handover.ts'
@@ -7,7 +8,6 @@ import { switchFiles } from '../../context/vm.locks.ts'
 import type { VmBasics, VmContext } from '../../vm.context.ts'
 import type { UsedFile } from '../../vm.driver.ts'
 import type { StorageUsagePort } from '../../vm.port.ts'
-import type { PowerState } from '../../vm.schema.ts'
 import { migrationStore } from '../migration.store.ts'
 
 export interface Mirror {

@@ -1,4 +1,4 @@
-import { PLACEHOLDERS } from '../../../../../mgmt/src/notifications/webhook.rules.ts'
+import { PLACEHOLDERS } from '../../../../../mgmt/src/monitoring/notifications/webhook.rules.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { TextArea } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'

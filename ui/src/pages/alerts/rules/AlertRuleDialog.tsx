@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import type { AlertRule } from '../../../../../mgmt/api-types.ts'
-import { METRICS, metricsOf } from '../../../../../mgmt/src/insights/metrics.rules.ts'
+import { METRICS, metricsOf } from '../../../../../mgmt/src/monitoring/insights/metrics.rules.ts'
 import { api } from '../../../api/client.ts'
 import { byId } from '../../../api/current.ts'
 import { queries } from '../../../api/queries.ts'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { AlertRule } from '../../../../../mgmt/api-types.ts'
-import { describeCondition } from '../../../../../mgmt/src/alerts/custom/condition.rules.ts'
+import { describeCondition } from '../../../../../mgmt/src/monitoring/alerts/custom/condition.rules.ts'
 import { alertRules } from '../../../api/alert-queries.ts'
 import { useDenied } from '../../../api/can.ts'
 import { SEVERITIES } from '../../../components/alerts/severities.ts'

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { takesReports } from '../../../../../mgmt/src/notifications/report.rules.ts'
+import { takesReports } from '../../../../../mgmt/src/model/alerts/report.rules.ts'
 import { notificationChannels } from '../../../api/alert-queries.ts'
 import { TextLink } from '../../../components/Link.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'

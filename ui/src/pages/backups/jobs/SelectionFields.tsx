@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { type Selection, selectVms } from '../../../../../mgmt/src/backups/jobs/selection.rules.ts'
-import { folderPath } from '../../../../../mgmt/src/vms/folders/folder.rules.ts'
+import { folderPath } from '../../../../../mgmt/src/model/folders/folder.rules.ts'
 import { queries } from '../../../api/queries.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'

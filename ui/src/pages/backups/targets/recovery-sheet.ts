@@ -1,11 +1,7 @@
 import type { Pool } from '../../../../../mgmt/api-types.ts'
-import {
-  originOf,
-  POOL_DIRECTORY,
-  trimSlashes,
-  USB_DIRECTORY,
-} from '../../../../../mgmt/src/backups/targets/location.rules.ts'
+import { originOf, trimSlashes, USB_DIRECTORY } from '../../../../../mgmt/src/backups/targets/location.rules.ts'
 import { diskIdsIn, needsPassphrase } from '../../../../../mgmt/src/storage/encryption/source.rules.ts'
+import { POOL_DIRECTORY } from '../../../../../mgmt/src/storage/pools/directory.rules.ts'
 import type { LocationDraft } from './target-draft.ts'
 
 /** 32 characters, without those that are mistaken for each other on paper. */

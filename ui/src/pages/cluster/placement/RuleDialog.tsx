@@ -1,6 +1,6 @@
 import type { Cluster, PlacementRule } from '../../../../../mgmt/api-types.ts'
-import { runsVms } from '../../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { zonesOf } from '../../../../../mgmt/src/cluster/zones/zone.rules.ts'
+import { runsVms } from '../../../../../mgmt/src/model/members/role.rules.ts'
 import { api } from '../../../api/client.ts'
 import { byId } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useDeferredValue } from 'react'
 import type { VmLoad } from '../../../../../mgmt/api-types.ts'
-import { BAD_FROM, CAUSES } from '../../../../../mgmt/src/insights/pressure.rules.ts'
+import { BAD_FROM, CAUSES } from '../../../../../mgmt/src/monitoring/insights/pressure.rules.ts'
 import { slowVmLoads } from '../../../api/monitoring-queries.ts'
 import type { Strain } from './tiles.ts'
 

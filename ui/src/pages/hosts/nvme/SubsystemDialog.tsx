@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { NvmeSubsystem } from '../../../../../mgmt/api-types.ts'
-import { hostNqnOf } from '../../../../../mgmt/src/host/nvme/nvme.rules.ts'
+import { hostNqnOf } from '../../../../../mgmt/src/storage/nvme/nvme.rules.ts'
 import { api } from '../../../api/client.ts'
 import { byId } from '../../../api/current.ts'
 import { fieldErrors } from '../../../api/errors.ts'

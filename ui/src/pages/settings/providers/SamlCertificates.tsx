@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import type { SamlCertificate } from '../../../../../mgmt/api-types.ts'
-import { EXPIRES_DAYS } from '../../../../../mgmt/src/alerts/conditions.rules.ts'
+import { EXPIRES_DAYS } from '../../../../../mgmt/src/monitoring/alerts/conditions.rules.ts'
 import { samlStatus } from '../../../api/user-queries.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'

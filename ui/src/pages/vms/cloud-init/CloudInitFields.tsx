@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { RAW_FORMAT_NAMES, rawFormatOf } from '../../../../../mgmt/src/vms/cloud-init/raw-user-data.rules.ts'
+import { RAW_FORMAT_NAMES, rawFormatOf } from '../../../../../mgmt/src/model/guest/raw-user-data.rules.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input, TextArea } from '../../../ui/Input.tsx'
 import { Notice } from '../../../ui/Notice.tsx'

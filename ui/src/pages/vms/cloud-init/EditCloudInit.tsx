@@ -1,6 +1,6 @@
 import type { Vm } from '../../../../../mgmt/api-types.ts'
-import { hostNameFrom } from '../../../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
-import { rawFormatOf } from '../../../../../mgmt/src/vms/cloud-init/raw-user-data.rules.ts'
+import { hostNameFrom } from '../../../../../mgmt/src/model/guest/cloud-init.rules.ts'
+import { rawFormatOf } from '../../../../../mgmt/src/model/guest/raw-user-data.rules.ts'
 import { api, type Tagged } from '../../../api/client.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useForm } from '../../../forms/useForm.ts'

@@ -4,9 +4,9 @@ import {
   GUEST_USER,
   HOST_NAME,
   PACKAGE,
-} from '../../../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
-import { ignitionProblem, rawFormatOf } from '../../../../../mgmt/src/vms/cloud-init/raw-user-data.rules.ts'
-import { readSshKeys } from '../../../../../mgmt/src/vms/cloud-init/ssh-key.rules.ts'
+} from '../../../../../mgmt/src/model/guest/cloud-init.rules.ts'
+import { ignitionProblem, rawFormatOf } from '../../../../../mgmt/src/model/guest/raw-user-data.rules.ts'
+import { readSshKeys } from '../../../../../mgmt/src/model/guest/ssh-key.rules.ts'
 import { type NetworkDraft, networkDraftOf, networkRequest, words } from './network-draft.ts'
 
 /** The cloud-init settings in the form: lists are texts, as users paste them. */

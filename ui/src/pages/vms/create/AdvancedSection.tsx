@@ -1,6 +1,6 @@
 import { ChevronRight } from 'lucide-react'
+import { whyHostCannotRun } from '../../../../../mgmt/src/model/hardware/presets.rules.ts'
 import { whyUefiCannotBoot } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
-import { whyHostCannotRun } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
 import { Combobox } from '../../../ui/Combobox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { TextArea } from '../../../ui/Input.tsx'

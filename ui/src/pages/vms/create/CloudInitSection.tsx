@@ -1,4 +1,4 @@
-import { hostNameFrom } from '../../../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
+import { hostNameFrom } from '../../../../../mgmt/src/model/guest/cloud-init.rules.ts'
 import { Card } from '../../../ui/Card.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
 import { CloudInitFields } from '../cloud-init/CloudInitFields.tsx'

@@ -1,5 +1,5 @@
-import { explainCpuBaselines } from '../../../../../mgmt/src/vms/hardware/cluster-cpu.rules.ts'
-import { explainCpuLevel } from '../../../../../mgmt/src/vms/hardware/cpu-level.rules.ts'
+import { explainCpuBaselines } from '../../../../../mgmt/src/model/hardware/cluster-cpu.rules.ts'
+import { explainCpuLevel } from '../../../../../mgmt/src/model/hardware/cpu-level.rules.ts'
 import { CPU_MODELS } from '../../../../../mgmt/src/vms/hardware/hardware.rules.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Select } from '../../../ui/Select.tsx'

@@ -1,5 +1,5 @@
 import { Plus, X } from 'lucide-react'
-import { LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
+import { LIMITS } from '../../../../../mgmt/src/model/hardware/limits.rules.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'

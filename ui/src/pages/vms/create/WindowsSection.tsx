@@ -3,7 +3,7 @@ import {
   editionsOf,
   WINDOWS_VERSIONS,
   type WindowsVersion,
-} from '../../../../../mgmt/src/vms/customisation/windows/windows.rules.ts'
+} from '../../../../../mgmt/src/model/guest/windows.rules.ts'
 import { Card } from '../../../ui/Card.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Select } from '../../../ui/Select.tsx'

@@ -1,4 +1,4 @@
-import { isCloudImage } from '../../../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
+import { isCloudImage } from '../../../../../mgmt/src/model/guest/cloud-init.rules.ts'
 import { type CloudInitIssues, cloudInitIssues, cloudInitRefusals } from '../cloud-init/draft.ts'
 import type { VmDraft } from './draft.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { VmCreate } from '../../../../../mgmt/src/vms/vm.schema.ts'
+import { VmCreate } from '../../../../../mgmt/src/model/vms/vm.schema.ts'
 import {
   type DraftAction,
   draftReducer,

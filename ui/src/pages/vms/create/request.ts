@@ -1,5 +1,5 @@
 import type { VmCreate } from '../../../../../mgmt/api-types.ts'
-import type { Platform } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
+import type { Platform } from '../../../../../mgmt/src/model/hardware/presets.rules.ts'
 import { cloudInitRequest } from '../cloud-init/draft.ts'
 import { windowsRequest } from '../windows/draft.ts'
 import { type DraftField, memoryMiB, type VmDraft, wholeNumber } from './draft.ts'

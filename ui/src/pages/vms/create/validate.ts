@@ -1,4 +1,4 @@
-import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
+import { isWithin, LIMITS } from '../../../../../mgmt/src/model/hardware/limits.rules.ts'
 import { nameProblem } from '../../names.ts'
 import { type DraftField, leastGiB, memoryMiB, type VmDraft, wholeNumber } from './draft.ts'
 

@@ -1,5 +1,5 @@
 import type { VmLoad } from '../../../../../mgmt/api-types.ts'
-import { BAD_FROM, CAUSES } from '../../../../../mgmt/src/insights/pressure.rules.ts'
+import { BAD_FROM, CAUSES } from '../../../../../mgmt/src/monitoring/insights/pressure.rules.ts'
 import { Badge } from '../../../ui/Badge.tsx'
 
 /** Why a VM is slow, in a few words; nothing for one that is not. */

@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
-import { CAUSES } from '../../../../../mgmt/src/insights/pressure.rules.ts'
+import { CAUSES } from '../../../../../mgmt/src/monitoring/insights/pressure.rules.ts'
 import { Notice } from '../../../ui/Notice.tsx'
 import { LimitDisk } from '../hardware/LimitDisk.tsx'
 import { RemedyButton } from './RemedyButton.tsx'

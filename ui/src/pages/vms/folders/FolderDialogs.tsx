@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import type { Folder } from '../../../../../mgmt/api-types.ts'
-import { folderPath, withDescendants } from '../../../../../mgmt/src/vms/folders/folder.rules.ts'
+import { folderPath, withDescendants } from '../../../../../mgmt/src/model/folders/folder.rules.ts'
 import { api } from '../../../api/client.ts'
 import { byId } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'

@@ -1,6 +1,6 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import type { Folder, Vm } from '../../../../../mgmt/api-types.ts'
-import { folderPath, withParents } from '../../../../../mgmt/src/vms/folders/folder.rules.ts'
+import { folderPath, withParents } from '../../../../../mgmt/src/model/folders/folder.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api, listAll } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'

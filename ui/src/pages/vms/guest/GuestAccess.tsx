@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { readSshKeys } from '../../../../../mgmt/src/vms/cloud-init/ssh-key.rules.ts'
+import { readSshKeys } from '../../../../../mgmt/src/model/guest/ssh-key.rules.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'

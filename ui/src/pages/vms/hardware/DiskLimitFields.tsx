@@ -1,5 +1,5 @@
+import { isWithin, LIMITS } from '../../../../../mgmt/src/model/hardware/limits.rules.ts'
 import { burstProblem } from '../../../../../mgmt/src/vms/hardware/hardware.rules.ts'
-import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { wholeNumber } from '../create/draft.ts'

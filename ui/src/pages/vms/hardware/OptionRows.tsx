@@ -1,5 +1,6 @@
 import type { Vm } from '../../../../../mgmt/api-types.ts'
-import { whyNotThisLayout } from '../../../../../mgmt/src/vms/hardware/cpu-layout.rules.ts'
+import { whyNotThisLayout } from '../../../../../mgmt/src/model/hardware/cpu-layout.rules.ts'
+import { isWithin, LIMITS } from '../../../../../mgmt/src/model/hardware/limits.rules.ts'
 import {
   CPU_MODELS,
   CPU_PRIORITIES,
@@ -7,7 +8,6 @@ import {
   WATCHDOG_ACTIONS,
   withPresets,
 } from '../../../../../mgmt/src/vms/hardware/hardware.rules.ts'
-import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import type { Tagged } from '../../../api/client.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
+import { type Platform, whyHostCannotRun } from '../../../../../mgmt/src/model/hardware/presets.rules.ts'
 import { GUEST_TYPES, GUESTS } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
-import { type Platform, whyHostCannotRun } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
 import type { Tagged } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import { Field } from '../../../ui/Field.tsx'

@@ -1,5 +1,5 @@
 import type { Vm } from '../../../../../mgmt/api-types.ts'
-import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
+import { isWithin, LIMITS } from '../../../../../mgmt/src/model/hardware/limits.rules.ts'
 import type { Tagged } from '../../../api/client.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { VmImportRequest } from '../../../../../mgmt/api-types.ts'
-import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
+import { isWithin, LIMITS } from '../../../../../mgmt/src/model/hardware/limits.rules.ts'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'

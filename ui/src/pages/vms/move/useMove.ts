@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
-import { runsVms } from '../../../../../mgmt/src/cluster/roles/role.rules.ts'
+import { runsVms } from '../../../../../mgmt/src/model/members/role.rules.ts'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import { useAction } from '../../../components/useAction.ts'

@@ -1,4 +1,4 @@
-import { computerNameFrom } from '../../../../../mgmt/src/vms/customisation/windows/windows.rules.ts'
+import { computerNameFrom } from '../../../../../mgmt/src/model/guest/windows.rules.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Switch } from '../../../ui/Switch.tsx'

@@ -1,12 +1,12 @@
 import type { VmClone } from '../../../../../mgmt/api-types.ts'
-import { cloneNames } from '../../../../../mgmt/src/vms/customisation/clone-names.rules.ts'
 import {
   computerNameFrom,
   computerNameProblem,
   defaultEdition,
   passwordProblem,
   type WindowsVersion,
-} from '../../../../../mgmt/src/vms/customisation/windows/windows.rules.ts'
+} from '../../../../../mgmt/src/model/guest/windows.rules.ts'
+import { cloneNames } from '../../../../../mgmt/src/vms/customisation/clone-names.rules.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { type NetworkDraft, networkRequest } from '../cloud-init/network-draft.ts'
 

@@ -1,0 +1,49 @@
+import { z } from 'zod'
+import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { Schedule } from '../../core/lib/schedule.schema.ts'
+import { TagsInput } from '../vms/vm.schema.ts'
+
+export const VmScheduleName = z.string().trim().min(1).max(63)
+const ids = z.array(Id).max(500)
+
+export const VmScheduleConfig = z.strictObject({
+  enabled: z.boolean(),
+  action: z.enum(['start', 'shutdown', 'reboot', 'stop', 'snapshot']).meta({
+    description: '`shutdown` asks the guest; only `stop` forces a VM off',
+  }),
+  schedule: Schedule,
+  vmIds: ids,
+  tags: TagsInput.meta({ description: 'VMs with any of these tags' }),
+  folderIds: ids.meta({ description: 'VMs in these folders, at any depth' }),
+  excludedVmIds: ids,
+  keep: z.number().int().min(1).max(50).meta({ description: 'snapshots of each VM to keep; older ones are deleted' }),
+  quiesce: z.boolean().meta({ description: 'quiesce the file systems for a snapshot, through the guest agent' }),
+})
+export type VmScheduleConfig = z.infer<typeof VmScheduleConfig>
+const { shape } = VmScheduleConfig
+
+export const VmScheduleCreate = VmScheduleConfig.extend({
+  name: VmScheduleName,
+  enabled: shape.enabled.default(true),
+  vmIds: ids.default([]),
+  tags: shape.tags.default([]),
+  folderIds: shape.folderIds.default([]),
+  excludedVmIds: ids.default([]),
+  keep: shape.keep.default(7),
+  quiesce: shape.quiesce.default(false),
+})
+export const VmScheduleUpdate = VmScheduleConfig.extend({ name: VmScheduleName }).partial()
+
+export const VmSchedule = z.strictObject({
+  id: Id,
+  name: VmScheduleName,
+  config: VmScheduleConfig,
+  state: z.strictObject({
+    nextAt: Timestamp.nullable(),
+    author: z.string().meta({ description: 'the user or token that saved it last, whose permission each run needs' }),
+    problem: z.string().nullable().meta({ description: 'why it cannot run, or lacks VMs, and what to do' }),
+  }),
+  createdAt: Timestamp,
+  updatedAt: Timestamp,
+})
+export type VmSchedule = z.infer<typeof VmSchedule>

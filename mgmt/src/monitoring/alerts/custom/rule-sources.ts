@@ -1,0 +1,45 @@
+import type { Host } from '../../../host/overview/host.schema.ts'
+import { pressureOf } from '../../insights/pressure.rules.ts'
+import type { MonitoringPort } from '../../monitoring.port.ts'
+import type { Source } from '../sources.ts'
+import { loadReadings, poolReadings, ruleProblems, type Watched } from './evaluation.rules.ts'
+
+/** A single sample would end the duration of a rule at every dip. */
+const AVERAGE_SECONDS = 60
+
+const source = (port: MonitoringPort, resources: () => Promise<Watched[]>): Source => ({
+  kinds: ['rule'],
+  every: 0,
+  async check() {
+    const rules = await port.alertRules()
+    return rules.length === 0 ? [] : (await resources()).flatMap(each => ruleProblems(rules, each))
+  },
+})
+
+const pools = async (port: MonitoringPort, shared: boolean): Promise<Watched[]> =>
+  (await port.pools())
+    .filter(({ config }) => Boolean(config.shared) === shared)
+    .map(({ id, name, state }) => ({ kind: 'pools', id, name, read: () => poolReadings(state, port.poolTrend(id)) }))
+
+export const hostRules = ({ id, name, state }: Host, port: MonitoringPort): Source =>
+  source(port, async () => [
+    { kind: 'hosts', id, name, read: () => loadReadings(port.load(id, AVERAGE_SECONDS), state.memoryBytes) },
+  ])
+
+export const vmRules = (port: MonitoringPort): Source =>
+  source(port, async () =>
+    port.vmsIn('running').map(({ id, name, config }) => ({
+      kind: 'vms',
+      id,
+      name,
+      tags: config.tags,
+      read() {
+        const recent = port.vmRecentLoad(id)
+        const readings = loadReadings(port.vmLoad(id, AVERAGE_SECONDS), config.memoryMiB * 1024 ** 2)
+        return { ...readings, pressurePercent: recent && pressureOf(config, recent) }
+      },
+    })),
+  )
+
+export const poolRules = (port: MonitoringPort, { shared }: { shared: boolean }): Source =>
+  source(port, () => pools(port, shared))

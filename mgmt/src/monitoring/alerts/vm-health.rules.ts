@@ -1,0 +1,30 @@
+import { LIMITS } from '../../model/hardware/limits.rules.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
+import type { Volume } from '../../storage/storage.schema.ts'
+import { NOT_RESPONDING } from '../../vms/libvirt/silence.rules.ts'
+import type { Problem } from './problems.rules.ts'
+
+const ofVm = ({ id, name }: Pick<Vm, 'id' | 'name'>, topic: string) =>
+  ({ resource: { kind: 'vms', id, name }, page: `/vms/${id}`, subject: `${topic} ${id}`, kind: 'vm' }) as const
+
+/** A whole hypervisor that is not responding has an alert of its own. */
+export function hungVmProblems(vm: Vm): Problem[] {
+  if (vm.state.problem !== NOT_RESPONDING.problem) return []
+  const title = `${vm.name} is not responding`
+  return [{ ...ofVm(vm, 'hung'), severity: 'critical', title, message: vm.state.problem, raiseAfter: 15 }]
+}
+
+/** VMs with more backing files than are supported, as older data can have. */
+export function deepChainProblems(volumes: readonly Volume[]): Problem[] {
+  const limit = LIMITS.backingFiles
+  const advice = `At most ${limit} are supported. Delete snapshots, or replace a linked clone with a full clone.`
+  const byVm = new Map<string, Problem>()
+  for (const { state } of volumes.toSorted((a, b) => a.state.files.length - b.state.files.length)) {
+    const [vm, count] = [state.attachedTo, state.files.length - 1]
+    if (vm?.kind !== 'vms' || count <= limit) continue
+    const title = `${vm.name} depends on too many snapshots`
+    const message = `One of its disks has ${count} backing files. ${advice}`
+    byVm.set(vm.id, { ...ofVm(vm, 'backing files'), severity: 'warning', title, message })
+  }
+  return [...byVm.values()]
+}

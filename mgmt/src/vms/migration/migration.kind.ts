@@ -1,2 +1,0 @@
-/** Networks follow this record, to connect a VM on its target host before it arrives. */
-export { migrationRecord } from './compatibility.ts'
