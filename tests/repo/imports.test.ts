@@ -12,9 +12,9 @@ const isIn = (folder: string) => (path: string) => path.startsWith(`${SRC}${fold
 const isPackage = (to: string) => !/^(node:|mgmt\/|installer\/)/.test(to)
 const isDriver = (path: string) => /\.driver\.[a-z]+\.ts$/.test(path)
 const isPure = (path: string) => /\.(rules|plan|parse)\.ts$/.test(path)
-/** The feature that a file belongs to: a folder of its own, or one below `host/`. */
+/** The feature that a file belongs to: a folder of its own, or one below `host/`, `updates/` or `monitoring/`. */
 const featureOf = (path: string) => {
-  const [, folder] = /^mgmt\/src\/(host\/[^/]+|[^/]+)\//.exec(path) ?? []
+  const [, folder] = /^mgmt\/src\/((?:host|updates|monitoring)\/[^/]+|[^/]+)\//.exec(path) ?? []
   return folder === undefined || /^(core|system|testing)$/.test(folder) ? undefined : folder
 }
 /** The part of a feature that others may import: its schemas, its rules, and the ports that describe its behaviour. */
@@ -154,6 +154,40 @@ describe('layers', () => {
   it("only the simulation imports simulated drivers, apart from the features' entry points and the composition root", () => {
     const door = /\/index\.ts$|^mgmt\/src\/sim\.ts$|\.sim\.ts$|\.sim-seed\.ts$/
     expect(broken(({ from, to }) => to.endsWith('.driver.sim.ts') && !door.test(from))).toEqual([])
+  })
+})
+
+describe('the order of the features', () => {
+  const foldersIn = (cell = '') => [...cell.matchAll(/`([^`]+)\/`/g)].map(([, folder = '']) => folder)
+  const [, section = ''] = /^## The order of the features$(.*?)^## /ms.exec(textOf('ARCHITECTURE.md')) ?? []
+  const order = [...section.matchAll(/^\| \d+ [\w ]+ \|([^|]+)\|/gm)].flatMap(([, cell]) => foldersIn(cell))
+  /** The table of the pairs that import from each other: a folder, and the later one that it may import. */
+  const exceptions = [...section.matchAll(/^\| `([^`]+)\/` \| `([^`]+)\/` \| \w/gm)].map(
+    ([, user = '', used = '']) =>
+      ({ from, to }: Import) =>
+        isIn(user)(from) && isIn(used)(to),
+  )
+  const folderOf = (path: string) => /^mgmt\/src\/([^/]+)\//.exec(path)?.[1]
+  /** The composition root comes after all folders. */
+  const rankOf = (path: string) => order.indexOf(folderOf(path) ?? '') + 1 || Number.POSITIVE_INFINITY
+  const goesUp = ({ from, to, typeOnly }: Import) => !typeOnly && to.startsWith(SRC) && rankOf(to) > rankOf(from)
+
+  it('names each folder once', () => {
+    expect(order.toSorted()).toEqual([...new Set(files.flatMap(path => folderOf(path) ?? []))].sort())
+  })
+
+  it('lets no folder import a value from a later one', () => {
+    expect(broken(edge => goesUp(edge) && !exceptions.some(allows => allows(edge)))).toEqual([])
+  })
+
+  it('has at most three exceptions, and none that is unused', () => {
+    expect(exceptions.length).toBeLessThanOrEqual(3)
+    for (const allows of exceptions) expect(imports.filter(goesUp).some(allows)).toBe(true)
+  })
+
+  it('keeps model/ to kinds, schemas and rules', () => {
+    const model = repoFiles().filter(path => isIn('model')(path) && !isTest(path))
+    expect(someOf(model, 'files in model/').filter(path => !/\.(kind|schema|rules)\.ts$/.test(path))).toEqual([])
   })
 })
 
