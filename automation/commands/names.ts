@@ -67,9 +67,8 @@ function verbOf(operation: Operation): string[] {
 
 /** `POST /vms/{id}/snapshots/{snapshotId}/actions/revert` is `vm snapshot revert`. */
 export function wordsOf(operation: Operation, collections: Set<string>): string[] | undefined {
-  const { path, operationId, deprecated } = operation
-  if (deprecated || !path.startsWith(BASE) || FOR_BROWSERS.test(path) || WITHOUT_COMMAND.test(operationId))
-    return undefined
+  const { path, operationId } = operation
+  if (!path.startsWith(BASE) || FOR_BROWSERS.test(path) || WITHOUT_COMMAND.test(operationId)) return undefined
   const nouns = path
     .split('/')
     .map((part, at, parts) => (collections.has(parts.slice(0, at + 1).join('/')) ? singular(part) : part))

@@ -36,7 +36,6 @@ export interface Operation {
   summary: string
   description?: string
   tags: string[]
-  deprecated?: boolean
   parameters?: Parameter[]
   requestBody?: { content: Content }
   responses: Record<string, { $ref?: string; description?: string; content?: Content }>

@@ -67,10 +67,7 @@ export type Config = z.output<typeof Config>
 /** Reads a JSON file of settings; throws with the path of what is wrong in it. */
 export async function readConfig(path: string | undefined, overrides: z.input<typeof Config> = {}): Promise<Config> {
   const file: unknown = path === undefined ? {} : JSON.parse(await readFile(path, 'utf8'))
-  // `checkAnswers` is what an earlier version called `validateResponses`.
-  const { checkAnswers, ...given } = z.looseObject({}).parse(file)
-  const renamed = checkAnswers === undefined ? {} : { validateResponses: checkAnswers }
-  const result = Config.safeParse({ ...renamed, ...given, ...overrides })
+  const result = Config.safeParse({ ...z.looseObject({}).parse(file), ...overrides })
   if (result.success) return result.data
   throw new Error(`${path ?? 'settings'}: ${z.prettifyError(result.error)}`)
 }

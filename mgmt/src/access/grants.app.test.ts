@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type ApiClient, apiClient, setLevel } from '../testing/api-client.ts'
+import { type ApiClient, apiClient } from '../testing/api-client.ts'
 import { TEST_PASSWORD, type TestApp, testApp } from '../testing/app.ts'
 import { created, tokenWith, uploadedIso } from '../testing/tenants.ts'
 
@@ -197,11 +197,4 @@ describe('a project', () => {
     expect(await problem('DELETE', '/projects/default')).toContain('built-in')
     expect(await problem('POST', '/projects', { name: 'Default' })).toContain('There is already')
   })
-})
-
-it('none of this is stored while an earlier version could ignore it', async () => {
-  setLevel(t, 1)
-  expect(await problem('POST', '/projects', { name: 'early' })).toContain('feature level 2')
-  expect(await problem('POST', '/tokens', { name: 'early', role: 'none' })).toContain('feature level 2')
-  expect(await problem('POST', '/tokens', { name: 'early', role: 'viewer', owner: 'ana' })).toContain('feature level 2')
 })

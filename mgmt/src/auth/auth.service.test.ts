@@ -1,7 +1,6 @@
 import { pino } from 'pino'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { createEventHub } from '../core/events/index.ts'
-import { levelOf } from '../core/level/level.ts'
 import { newId } from '../core/lib/id.ts'
 import { hashSecret } from '../core/lib/secrets.ts'
 import { parsers } from '../core/parsers/index.ts'
@@ -44,10 +43,6 @@ const host = (db: SqlDatabase, signal: AbortSignal) =>
       events: createEventHub(),
       parsers,
       workers: createWorkers(createEventHub(), log),
-      level: levelOf(
-        () => 2,
-        () => [],
-      ),
     },
     hostDb: db,
     throttle: createThrottle(),

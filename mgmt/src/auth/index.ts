@@ -49,7 +49,7 @@ export type { UserService } from './user.service.ts'
 export { createThrottle }
 
 interface Context extends Omit<AuthPorts, 'providers'> {
-  core: Pick<Core, 'store' | 'level' | 'workers' | 'events' | 'parsers' | 'log' | 'hostId'>
+  core: Pick<Core, 'store' | 'workers' | 'events' | 'parsers' | 'log' | 'hostId'>
   hostDb: SqlDatabase
   throttle: Throttle
   /** Asks about the certificate of this host. */
@@ -62,7 +62,7 @@ interface Context extends Omit<AuthPorts, 'providers'> {
 
 /** Users, tokens and all ways to log in, connected. */
 export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, isSelfSigned, ...ports }: Context) {
-  const { store, level, events, log } = core
+  const { store, events, log } = core
   const [accounts, known, tokens] = [accountStore(store), userStore(store), tokenStore(store, hostDb)]
   const [factors, policy] = [factorsStore(store), policyStore(store)]
   const providers = { 'single-sign-on': ssoStore(store), saml: samlStore(store), ldap: ldapStore(store) }
@@ -123,8 +123,8 @@ export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, i
   const directory = createDirectory(known, logins, tokens)
   const routes: Routes[] = [
     sessionRoutes(auth),
-    tokenRoutes(tokens, events, level, directory, auth, security),
-    personalTokenRoutes(tokens, events, level, auth),
+    tokenRoutes(tokens, events, directory, auth, security),
+    personalTokenRoutes(tokens, events, auth),
     userRoutes(users, events),
     ssoRoutes(sso, auth),
     samlRoutes(saml, auth),

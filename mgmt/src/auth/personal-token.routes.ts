@@ -4,7 +4,6 @@ import type { Routes } from '../core/api/http.ts'
 import { operationsOf } from '../core/api/operations.ts'
 import { paginate } from '../core/api/page.ts'
 import type { EventHub } from '../core/events/event-hub.ts'
-import type { Level } from '../core/level/level.ts'
 import { ApiTokenCreated, ApiTokenList, PersonalTokenCreate } from './auth.schema.ts'
 import type { AuthService } from './auth.service.ts'
 import { clientOf, userOf } from './caller.ts'
@@ -12,7 +11,7 @@ import type { TokenStore } from './tokens.ts'
 
 /** Every user can create tokens that have the user's own permissions. */
 export const personalTokenRoutes =
-  (tokens: TokenStore, events: EventHub, level: Level, auth: AuthService): Routes =>
+  (tokens: TokenStore, events: EventHub, auth: AuthService): Routes =>
   api => {
     const { route } = operationsOf(api, 'auth')
 
@@ -39,7 +38,6 @@ export const personalTokenRoutes =
       idempotent: false,
       run: async ({ body, request, reply }) => {
         const owner = userOf(request)
-        level.require(2, 'A personal API token')
         await auth.confirmForToken(owner, body.password, clientOf(request))
         // Tasks and the audit log identify a token by its name alone.
         const name = `${owner}/${body.name}`

@@ -4,25 +4,16 @@ import type { Routes } from '../core/api/http.ts'
 import { operationsOf } from '../core/api/operations.ts'
 import { paginate } from '../core/api/page.ts'
 import type { EventHub } from '../core/events/event-hub.ts'
-import type { Level } from '../core/level/level.ts'
 import { ApiTokenCreate, ApiTokenCreated, ApiTokenList } from './auth.schema.ts'
 import type { AuthService } from './auth.service.ts'
 import { clientOf } from './caller.ts'
 import type { Directory } from './directory.port.ts'
-import { requireLevelFor } from './role-level.ts'
 import type { SecurityService } from './security/security.service.ts'
 import type { TokenStore } from './tokens.ts'
 import { ADMINISTRATOR } from './user.rules.ts'
 
 export const tokenRoutes =
-  (
-    tokens: TokenStore,
-    events: EventHub,
-    level: Level,
-    directory: Directory,
-    auth: AuthService,
-    security: SecurityService,
-  ): Routes =>
+  (tokens: TokenStore, events: EventHub, directory: Directory, auth: AuthService, security: SecurityService): Routes =>
   api => {
     const { route } = operationsOf(api, 'auth')
 
@@ -48,7 +39,6 @@ export const tokenRoutes =
       idempotent: false,
       run: async ({ body, request, reply }) => {
         const { principal } = request
-        requireLevelFor(level, body.role)
         if (principal?.via === 'session') await auth.confirmForToken(principal.name, body.password, clientOf(request))
         // Its successor would survive the reset that revokes it.
         else if (security.current().requirePasswordForTokens && tokens.get(principal?.id ?? '')?.personal)
@@ -59,8 +49,6 @@ export const tokenRoutes =
           throw new ApiError('invalid_request', `There is no active user named "${owner}".`, {
             details: { field: 'owner' },
           })
-        // A host of level 1 would ignore the owner.
-        if (owner !== ADMINISTRATOR) level.require(2, 'A token of another owner than admin')
         const created = await tokens.create(body, owner === ADMINISTRATOR ? {} : { owner })
         events.resource('tokens', created.token.id, 'created')
         return reply.send(created)

@@ -4,7 +4,7 @@ import { request } from 'node:https'
 import { type AddressInfo, createServer } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type ApiClient, apiClient, setLevel } from '../../testing/api-client.ts'
+import { type ApiClient, apiClient } from '../../testing/api-client.ts'
 import { TEST_PASSWORD, type TestApp, testApp } from '../../testing/app.ts'
 import { freePort } from '../../testing/ports.ts'
 import { operationsOfMembers } from '../../testing/route-table.ts'
@@ -52,12 +52,9 @@ beforeAll(async () => {
 })
 afterAll(() => t.close())
 
-it('is closed by default, and needs feature level 3', async () => {
+it('is closed by default', async () => {
   expect(await admin.get('/settings/customer-port')).toEqual({ enabled: false, port: 8443, sources: [] })
   expect(t.deps.core.workers.states().find(({ name }) => name === 'customer-port')?.lastSuccessAt).toBeFalsy()
-  setLevel(t, 2)
-  expect((await set({ enabled: true, port })).statusCode).toBe(409)
-  setLevel(t, 3)
   await expect(statusAt(port, customerToken)).rejects.toMatchObject({ code: 'ECONNREFUSED' })
   expect((await set({ enabled: true, port })).statusCode).toBe(200)
 })

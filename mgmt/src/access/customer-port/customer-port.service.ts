@@ -19,7 +19,7 @@ export type CustomerPortService = ReturnType<typeof createCustomerPortService>
 
 /** Keeps the port for customers and its packet filter as the settings say, on every host. */
 export function createCustomerPortService(
-  core: Pick<Core, 'store' | 'level' | 'events' | 'workers' | 'log'>,
+  core: Pick<Core, 'store' | 'events' | 'workers' | 'log'>,
   filter: PortFilter,
 ) {
   const record = openSingleton(core.store, customerPortRecord)
@@ -59,7 +59,6 @@ export function createCustomerPortService(
     /** Tries the settings on this host first. Throws `etag_mismatch`, and `illegal_state` for a port that is in use. */
     change: (settings: CustomerPortSettings, revision: number) =>
       inTurn(async () => {
-        core.level.require(3, 'A port for customers')
         try {
           await apply(settings)
           if ((await record.put({ format: 1, settings }, revision)) === undefined) throw changedMeanwhile()

@@ -4,135 +4,33 @@ import type { Level } from '../level/level.ts'
 import type { Routes } from './http.ts'
 import { operationsOf } from './operations.ts'
 
-/**
- * Features that were added since the second release, with the feature level that they require. Clients look for names
- * instead of comparing versions. Append only, and list each name in docs/updates.md.
- */
+/** Clients look for the names of features instead of comparing versions. These are always available. */
+export const RELEASED_FEATURES: readonly string[] = `
+  abandoned-replicas backup-disk-exclusion backup-holds backup-installations backup-job-reports backup-job-retries
+  backup-passphrase-change backup-salvage backup-verification-status bmc-fencing ceph-increase-copies
+  ceph-mixed-disks ceph-network ceph-repair ceph-witness customer-port cutover-checks declared-subnets
+  deep-backing-chains deny-rules dhcp-options disk-release dry-run encrypted-shared-pools exact-name-filter
+  failover-epochs feature-levels forced-quorum-merge former-sites grants hardware-health held-resource-quotas
+  host-health host-network-routes host-networks host-self-test host-terminal host-workarounds http-proxy
+  import-preview import-waves ip-protocol-rules iscsi-discovery-chap iscsi-mutual-chap iscsi-nonstandard-names
+  key-rotation layer2-overlays ldap ldap-user-filter lost-storage-failover mandatory-security-groups
+  memory-overcommitment migration-switchover mirrored-pools names-as-ids notification-providers nvme-tcp
+  overlay-addressing plain-syslog port-forward-ranges portable-snapshots post-copy project-limits projects quotas
+  raw-user-data recovery-mappings recovery-plans recovery-points replication resource-pools routed-uplinks routers
+  saml saml-metadata-url schedules secret-list security-groups security-settings session-affinity session-list
+  shared-disk-live-migration site-failback sites smb-backup-targets snapshot-disk-clone ssh-key-options
+  storage-adapters storage-fencing switch-to-virtio task-wait two-factor undo-failover update-feed ups usage
+  user-data-formats virtual-addresses vlan-trunk-lists vm-boot-once vm-cloud-image vm-cluster-cpu
+  vm-config-round-trip vm-device-identity vm-device-names vm-emulated-devices vm-folder-import vm-huge-pages
+  vm-identity vm-io-queues vm-merge-patch vm-nested-virtualisation vm-numa-pinning vm-power-details
+  vm-reverse-replication vmware-sources vpn-endpoint-names vpn-preshared-keys vpns wave-disk-buses
+  wave-power-states windows-setup witness zones
+`
+  .trim()
+  .split(/\s+/)
+
+/** With the feature level that they require. Append only, and list each name in docs/updates.md. */
 export const FEATURES: Readonly<Record<string, number>> = {
-  'ceph-increase-copies': 1,
-  'ceph-repair': 1,
-  'disk-release': 1,
-  'exact-name-filter': 1,
-  'feature-levels': 1,
-  'http-proxy': 1,
-  'import-preview': 1,
-  'iscsi-discovery-chap': 1,
-  'secret-list': 1,
-  'shared-disk-live-migration': 1,
-  'storage-adapters': 1,
-  'switch-to-virtio': 1,
-  'vm-folder-import': 1,
-  'bmc-fencing': 2,
-  'dry-run': 2,
-  'host-networks': 2,
-  'iscsi-mutual-chap': 2,
-  'iscsi-nonstandard-names': 2,
-  grants: 2,
-  projects: 2,
-  'key-rotation': 2,
-  ldap: 2,
-  saml: 2,
-  'session-list': 2,
-  'two-factor': 2,
-  'names-as-ids': 2,
-  routers: 2,
-  vpns: 2,
-  'nvme-tcp': 2,
-  'resource-pools': 2,
-  'security-groups': 2,
-  'storage-fencing': 2,
-  quotas: 2,
-  usage: 1,
-  'task-wait': 2,
-  'vm-config-round-trip': 2,
-  'vm-device-names': 2,
-  'vm-merge-patch': 2,
-  'vm-power-details': 2,
-  'ssh-key-options': 2,
-  'user-data-formats': 2,
-  'vlan-trunk-lists': 2,
-  'vm-emulated-devices': 2,
-  'vm-identity': 2,
-  'vm-io-queues': 2,
-  'vm-numa-pinning': 2,
-  'vm-huge-pages': 2,
-  'vm-cluster-cpu': 2,
-  'vm-nested-virtualisation': 2,
-  witness: 2,
-  'backup-disk-exclusion': 3,
-  'backup-holds': 3,
-  'backup-installations': 3,
-  'backup-job-reports': 3,
-  'backup-job-retries': 3,
-  'backup-passphrase-change': 3,
-  'backup-salvage': 1,
-  'backup-verification-status': 3,
-  'ceph-witness': 3,
-  replication: 3,
-  'declared-subnets': 3,
-  'host-health': 1,
-  'host-self-test': 1,
-  'layer2-overlays': 3,
-  'virtual-addresses': 3,
-  'migration-switchover': 3,
-  'held-resource-quotas': 3,
-  'ip-protocol-rules': 3,
-  'deny-rules': 3,
-  'mandatory-security-groups': 3,
-  'routed-uplinks': 3,
-  'overlay-addressing': 3,
-  'port-forward-ranges': 3,
-  'session-affinity': 3,
-  'dhcp-options': 3,
-  'host-network-routes': 3,
-  sites: 3,
-  ups: 3,
-  zones: 3,
-  'lost-storage-failover': 3,
-  'recovery-plans': 3,
-  'windows-setup': 3,
-  'update-feed': 3,
-  'vmware-sources': 3,
-  'import-waves': 3,
-  'vm-device-identity': 3,
-  'notification-providers': 3,
-  'plain-syslog': 3,
-  'raw-user-data': 3,
-  'project-limits': 3,
-  'vpn-endpoint-names': 3,
-  'vpn-preshared-keys': 3,
-  'ldap-user-filter': 3,
-  'saml-metadata-url': 3,
-  'security-settings': 3,
-  'customer-port': 3,
-  'forced-quorum-merge': 4,
-  'hardware-health': 1,
-  'host-workarounds': 3,
-  'portable-snapshots': 4,
-  'recovery-points': 4,
-  'deep-backing-chains': 4,
-  schedules: 4,
-  'vm-cloud-image': 4,
-  'vm-boot-once': 1,
-  'host-terminal': 1,
-  'cutover-checks': 3,
-  'wave-power-states': 4,
-  'wave-disk-buses': 4,
-  'abandoned-replicas': 4,
-  'site-failback': 4,
-  'former-sites': 4,
-  'ceph-mixed-disks': 1,
-  'snapshot-disk-clone': 1,
-  'recovery-mappings': 4,
-  'memory-overcommitment': 4,
-  'failover-epochs': 4,
-  'undo-failover': 4,
-  'post-copy': 4,
-  'vm-reverse-replication': 3,
-  'smb-backup-targets': 4,
-  'mirrored-pools': 4,
-  'encrypted-shared-pools': 4,
-  'ceph-network': 4,
   'attached-disks': 5,
   'expiring-failover-points': 5,
   'omitted-adapters': 5,
@@ -165,8 +63,8 @@ export const featureRoutes =
       customerPort: true,
       run: () => {
         const current = level.current()
-        const features = Object.entries(FEATURES).flatMap(([name, since]) => (since <= current ? name : []))
-        return { version, api: 'v1' as const, level: current, features }
+        const allowed = Object.entries(FEATURES).flatMap(([name, since]) => (since <= current ? name : []))
+        return { version, api: 'v1' as const, level: current, features: [...RELEASED_FEATURES, ...allowed] }
       },
     })
   }

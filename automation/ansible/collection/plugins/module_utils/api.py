@@ -44,8 +44,6 @@ class Api:
         else:
             raise Failure("Set api_token or LQX_TOKEN. Create a token under Account, API tokens.")
         try:
-            if "names-as-ids" not in self.get("/").get("features", []):
-                raise Failure("Update all hosts of the cluster, and confirm the update, to use this collection.")
             yield self
         finally:
             self.log_out()

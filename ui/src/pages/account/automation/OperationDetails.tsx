@@ -44,7 +44,7 @@ function sectionsOf({ document, operation: { parameters = [], requestBody, respo
 export function OperationDetails(props: Props) {
   const { document, operation, spec } = props
   const facts = {
-    Operation: operation.operationId + (operation.deprecated ? ' (deprecated)' : ''),
+    Operation: operation.operationId,
     Permission: operation['x-permission'],
     Command: spec?.words && ['lqx', ...spec.words, ...spec.parameters.map(name => name.toUpperCase())].join(' '),
     Errors: Object.keys(operation.responses)
