@@ -63,7 +63,7 @@ export interface MachineOptions {
   memoryMiB: number
   cpus: number
   accel: 'kvm' | 'tcg'
-  /** With `false`, the emulated CPU lacks AMD-V, so that the host has no KVM (adr/0110). */
+  /** With `false`, the emulated CPU lacks AMD-V, so that the host has no KVM (adr/0109). */
   emulatedKvm?: boolean
   /** Port on 127.0.0.1 that is forwarded to the appliance's port 443. */
   httpsPort: number

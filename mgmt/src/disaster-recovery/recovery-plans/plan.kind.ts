@@ -75,7 +75,7 @@ const Takeover = z.strictObject({
 })
 export type Takeover = z.infer<typeof Takeover>
 
-/** At the target, by the id of the standby. The journal of a failover (adr/0167), by which plans find their VMs. */
+/** At the target, by the id of the standby. The journal of a failover (adr/0196), by which plans find their VMs. */
 export const takeoverRecord = defineRecord({ key: 'settings/takeover-', schema: Takeover, scope: 'shared' })
 
 /** A reversed replication keeps these. */

@@ -1,4 +1,4 @@
-/** Which of the rules that match a packet decides, shared by the switch, the trace and the UI (ADR 154). Pure. */
+/** Which of the rules that match a packet decides, shared by the switch, the trace and the UI (ADR 70). Pure. */
 
 export const RULE_PRIORITY = { first: 1, default: 100, last: 1000 } as const
 

@@ -11,7 +11,7 @@ import type { ReadLimit } from '../process-io.ts'
 import { acceptRelay, connectRelay } from './socat.ts'
 
 /**
- * Memory and disks bypass the services (ADR 150). For each connection of QEMU or its tools, the source host opens a stream
+ * Memory and disks bypass the services (ADR 39). For each connection of QEMU or its tools, the source host opens a stream
  * to the target host. That only carries the offer of a relay between the same two addresses, and the relay ends with it.
  */
 

@@ -69,7 +69,7 @@ export type Channels = ReturnType<typeof channelsTo>
  * Serves the sockets of an outgoing migration.
  *
  * When virsh loses the target host, it resumes the guest on the source host, although that may be running on the target.
- * So it reaches both hosts through this process, and always loses the source host first (ADR 151).
+ * So it reaches both hosts through this process, and always loses the source host first (ADR 39).
  */
 export async function serveSockets(id: string, channels: Channels) {
   const paths = socketsOf(id)

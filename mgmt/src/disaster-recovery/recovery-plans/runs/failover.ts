@@ -12,7 +12,7 @@ import { type Execution, isOpen } from './execution.ts'
 type Shutdown = Pick<RecoveryPlanFailover, 'shutdownSeconds' | 'stopAfterTimeout'>
 type Source = { siteId: string; vmId: string; standbyId: string }
 
-/** The order of these steps is what keeps a VM from running at both sites (adr/0167). */
+/** The order of these steps is what keeps a VM from running at both sites (adr/0196). */
 export async function failOver(
   context: PlanContext,
   execution: Execution,

@@ -10,7 +10,7 @@ import { CHANGES } from './backup-xml.ts'
 
 /**
  * Point-in-time views by the commands that libvirt's pull mode would send. libvirt would also compile the VM's AppArmor
- * profile for each scratch file, which costs more than a whole cycle of a replication (adr/0164).
+ * profile for each scratch file, which costs more than a whole cycle of a replication (adr/0065).
  */
 
 export type Monitor = (command: string, given: object) => Promise<unknown>
