@@ -20,7 +20,7 @@ let session: Awaited<ReturnType<TestSite['logIn']>>
 let respond: (request: FastifyRequest, reply: FastifyReply) => unknown
 
 beforeAll(async () => {
-  const config = { permission: 'vms:read', servedBy: 'any', audit: 'probe' } as const
+  const config = { permission: 'vms:read', sites: 'open', servedBy: 'any', audit: 'probe' } as const
   hq = await testSite('hq')
   edge = await testSite('edge', {
     prepare: app => void app.all('/api/v1/probe', { config }, (...call) => respond(...call)),
