@@ -79,7 +79,7 @@ export class RunHost extends ContainerHost {
     if (this.init() === undefined) return
     const journal = this.spawnInside('journalctl', '--follow', '--lines=0', '--output=cat', `--unit=${GUESTS_UNIT}`)
     createInterface({ input: journal.stdout }).on('line', line => {
-      if (/^(Waiting up to|Forcing off) /.test(line)) onProgress(`${this.name}: ${line}`)
+      if (/^(Waiting up to|Stopping \d+ virtual) /.test(line)) onProgress(`${this.name}: ${line}`)
     })
     const journalEnded = once(journal, 'exit')
     await once(this.spawnInside('systemctl', 'stop', GUESTS_UNIT), 'close')

@@ -69,7 +69,7 @@ it('reads what a host waits for while it shuts down', async () => {
   await endGuests(guests, '', task, { deadlineMs: 20, pollMs: 1 })
   expect(log).toContain('Waiting up to 1 s for 1 virtual machine to shut down: web')
   expect(guestShutdown(log)).toEqual({
-    line: 'Forcing off 1 virtual machine that did not shut down in time: web',
+    line: 'Stopping 1 virtual machine that did not shut down in time: web',
     seconds: 1,
   })
 })

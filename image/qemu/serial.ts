@@ -42,7 +42,7 @@ export function kernelPanic(log: string): string | undefined {
 
 /** The last message about the shutdown of guests, with the seconds that they have. */
 export function guestShutdown(log: string): { line: string; seconds: number } | undefined {
-  const lines = log.match(/(Waiting up to \d+ s for|Forcing off) [^\r\n]+/g) ?? []
+  const lines = log.match(/(Waiting up to \d+ s for|Stopping \d+ virtual) [^\r\n]+/g) ?? []
   const line = lines.at(-1)
   const times = lines.map(each => Number(/^Waiting up to (\d+)/.exec(each)?.[1] ?? 0))
   return line === undefined ? undefined : { line, seconds: Math.max(...times) }

@@ -162,7 +162,8 @@ export function operationsOf(api: Api, tag: string): Operations {
     api.route({
       ...routeOptionsOf(endpoint, { tags, ...declaration }, responses),
       handler: async (request, reply) => {
-        const result = await run(callOf(request, reply.code(status)))
+        if (status !== 200) reply.code(status)
+        const result = await run(callOf(request, reply))
         return responses === NO_CONTENT ? null : result
       },
     })

@@ -6,6 +6,7 @@ import { Readable } from 'node:stream'
 import { afterEach, describe, expect, it } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import { exec } from '../../system/exec.ts'
+import { cipherAt } from '../../system/files/temporary-cipher.ts'
 import { tar } from '../../testing/files.ts'
 import { body, copyImage, poolContract } from './pool.contract.ts'
 import { createDirPool } from './pool.driver.dir.ts'
@@ -131,9 +132,11 @@ describe.runIf(hasQemuImg)('directory pool', () => {
     await exec('qemu-img', ['create', '-q', '-f', 'qcow2', '-F', 'qcow2', '-b', base, top])
     await exec('qemu-io', ['-f', 'qcow2', '-c', 'write -P 2 512k 1M', top])
     const options = { freeSpace: { sizeBytes: 9 * MIB, writtenBytes: 9 * MIB }, progress: () => {}, signal: never }
-    const { virtualSizeBytes } = await pool.packDisk({ path: top, format: 'qcow2' }, fileId, format, options)
+    const { virtualSizeBytes, key } = await pool.packDisk({ path: top, format: 'qcow2' }, fileId, format, options)
     expect(virtualSizeBytes).toBe(4 * MIB)
-    const packed = join(root, 'uploads', `${fileId}.part`)
+    const stored = await readFile(join(root, 'uploads', `${fileId}.part`))
+    const packed = join(root, 'packed')
+    await writeFile(packed, key === undefined ? stored : cipherAt(key, 0).update(stored))
     await exec('qemu-img', ['convert', '-f', format, '-O', 'raw', packed, raw])
     const content = Buffer.concat([Buffer.alloc(MIB / 2, 1), Buffer.alloc(MIB, 2), Buffer.alloc(2.5 * MIB)])
     expect((await readFile(raw)).equals(content)).toBe(true)
