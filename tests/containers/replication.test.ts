@@ -205,6 +205,41 @@ onContainers('replication between two sites', { name: 'replication' }, hosts => 
     expect(visitor.problems).toEqual([])
   })
 
+  it('fails over without copying data, and to an earlier point after the guest has written', async () => {
+    const [site] = await hosts.list<{ id: string }>('sites')
+    const erp = await ModelledVm.create(source, [await source.localPoolId()], { name: 'erp' })
+    await erp.scramble()
+    await source.post('/replications', { name: 'erp', vmId: erp.id, siteId: site?.id, enabled: false })
+    await synchronise(erp, 'erp')
+    const at = (await standby('erp')).backupTime
+    const fileOf = ({ disks }: { disks: { volumeId: string }[] }) => `/srv/local/volumes/${disks[0]?.volumeId}.qcow2`
+    const kept = fileOf(await standby('erp'))
+    await target.context.run(`qemu-img convert -O raw ${kept} /srv/local/good.raw`)
+    await erp.writeElsewhere()
+    await synchronise(erp, 'erp')
+
+    await target.done(target.post('/standby-vms/erp/actions/fail-over', { update: false, start: false }))
+    const { id, config } = await target.vm('erp')
+    const extentsOf = (path: string) => target.context.run(`xfs_io -r -c fiemap ${path} | tail -n +2`)
+    expect(fileOf(config)).not.toBe(kept)
+    expect(await extentsOf(kept)).toMatch(/\d+\.\.\d+/)
+    expect(await extentsOf(fileOf(config))).toBe(await extentsOf(kept))
+    await expectDisks(target, { config }, erp.disks)
+    await target.context.act(id, 'start')
+    const running = erp.on(target, erp.disks)
+    for (const block of [0, 1]) await running.write(block)
+    await target.context.act(id, 'stop')
+    await expectDisks(target, { config }, running.disks)
+    await target.context.deleteVm(id)
+
+    await target.done(target.post('/standby-vms/erp/actions/fail-over', { at, start: false }))
+    const recovered = await target.vm('erp')
+    await target.context.api.change('DELETE', '/api/v1/standby-vms/erp')
+    await target.context.run(
+      `qemu-img compare ${fileOf(recovered.config)} /srv/local/good.raw && rm /srv/local/good.raw`,
+    )
+  })
+
   it('spends no work on the holes of a huge disk', async () => {
     const [site] = await hosts.list<{ id: string }>('sites')
     const disks = [{ sizeGiB: 4096, bus: 'virtio' as const }]

@@ -163,6 +163,10 @@ export interface VolumeDriver {
     signal: AbortSignal,
     provisioning?: Provisioning,
   ): Promise<void>
+  /** Whether `copyInstantly` works for this file of the pool. Without this method, it never does. */
+  canCopyInstantly?(file: DiskFile): Promise<boolean>
+  /** Creates an independent volume that shares the blocks of an unused file, until either is written to. */
+  copyInstantly?(file: DiskFile, volumeId: string): Promise<void>
   /** Opens a file that no VM uses. All writes are stored when this resolves. */
   writeVolume(file: DiskFile, signal: AbortSignal, use: (writer: VolumeWriter) => Promise<void>): Promise<void>
   /** The same for another process: `use` makes one NBD connection and ends it, or throws. */

@@ -71,9 +71,9 @@ async function judgeOwn(context: PlanContext, standbyIds: readonly string[], wan
   const judge = async (id: string, verdict: Verdict) => {
     const standby = await findStandby(context, id)
     if (standby === undefined) throw new ApiError('not_found', 'Its standby VM has been deleted.')
-    const { contents } = (await ports.replicas.points.choose(standby, wanted)).held
-    const { preview, gap } = await planArrival(context, standby, parseContents(contents), wanted)
-    verdict.preview = preview
+    const point = await ports.replicas.points.choose(standby, wanted)
+    const { preview, gap } = await planArrival(context, standby, parseContents(point.held.contents), wanted)
+    verdict.preview = { ...preview, ...(point.losesPoints && { losesPoints: true }) }
     const { vm, held, claims } = await planVm(context, standby, wanted)
     for (const { volumeId } of held.disks) await ports.storage.refuseIncomplete(volumeId, undefined)
     await vms.copies.checkStart(vm, earlier).catch(error => {

@@ -3,6 +3,7 @@ import { parseContents } from '../../vms/backup/contents.rules.ts'
 import { planArrival, type WantedMappings } from '../standby/arrival.ts'
 import type { PointChoice } from '../standby/points.schema.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
+import { POINTS_LOST } from '../standby/take-state.ts'
 import { findStandby } from './members.ts'
 import { HOST } from './operations.ts'
 import {
@@ -51,7 +52,9 @@ export function serveHostSteps(context: PlanContext, standbys: StandbyService): 
   sites.handle(
     HOST.promote,
     withinCluster(async ({ standbyId, attempt, requestor, ...mappings }) => {
-      const notes = await notesFor(context, standbyId, mappings)
+      const ofArrival = await notesFor(context, standbyId, mappings)
+      const standby = await findStandby(context, standbyId)
+      const point = standby && (await context.ports.replicas.points.choose(standby, mappings).catch(() => undefined))
       if ((await takeovers.getConfirmed(standbyId))?.status !== 'done')
         await succeeded(
           context,
@@ -63,6 +66,8 @@ export function serveHostSteps(context: PlanContext, standbys: StandbyService): 
         )
       const takeover = await takeovers.get(standbyId)
       if (!takeover?.vm) throw new Error(`the failover of ${standbyId} was not recorded`)
+      const isLost = (point?.isOptional || point?.losesPoints) && !(await findStandby(context, standbyId))
+      const notes = [isLost && POINTS_LOST, ofArrival].filter(Boolean).join(' ').slice(0, MAX_NOTES) || undefined
       return { ...takeover.vm, isLossless: takeover.attemptId !== null, notes }
     }),
   )

@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { openKind } from '../../core/kinds/kind-store.ts'
 import { newId } from '../../core/lib/id.ts'
-import { done, ended, post, recoverySites, refusal, SOON } from '../../testing/recovery.ts'
+import { done, ended, post, recoverySites, SOON } from '../../testing/recovery.ts'
 import type { TestSite } from '../../testing/sites.ts'
 import { standbyKind } from '../standby/standby.kind.ts'
 import { ATTACH } from './protocol.rules.ts'
@@ -78,7 +78,7 @@ describe('a replica leaves a lost pool', () => {
     const wanted = { update: false, networkMappings: [{ from: 'lan', networkId: null }] }
     const path = '/standby-vms/queued/actions/fail-over'
     const failOver = async (choice = {}) => (await ended(dr, path, { ...wanted, ...choice })).error
-    expect(await refusal(dr, path, wanted)).toContain('The pool is offline.')
+    expect(await failOver()).toMatchObject(OFFLINE)
     expect(await failOver({ keepPoints: false })).toMatchObject(OFFLINE)
     await expect.poll(() => cycle('queued'), SOON).toMatchObject(OFFLINE)
     await dr.api.send('PATCH', '/standby-vms/queued', { poolId: 'local' })

@@ -73,6 +73,7 @@ describe('an earlier recovery point', () => {
     const failOver = (body: object) => refusal(dr, action('web', 'fail-over'), { networkMappings, ...body })
     expect(await failOver({ at })).toContain('no recovery point that early')
     expect(await failOver({ at: times.first, update: true })).toContain('either a recovery point or')
+    using _slow = vi.spyOn(layers(), 'canCopyInstantly').mockResolvedValue(false)
     vi.spyOn(layers(), 'space').mockResolvedValue({ sizeBytes: 0, availableBytes: 0, spareBytes: -1 })
     expect(await failOver({ at: times.first })).toContain('takes a copy of the disks')
   })
@@ -137,6 +138,33 @@ it('keeps the points for their hours after a failover to the newest state, and l
   expect(await volumesOf('new')).toHaveLength(1)
 })
 
+it.each([
+  ['tight', 'keeps the points in a pool without room for a copy'],
+  ['slow', 'says that it loses the points in a pool that cannot clone instantly'],
+  ['broken', 'goes on without the points when a clone fails'],
+])('a default failover of %s %s', async name => {
+  const { dr } = sites
+  const { first } = await withHistory(name)
+  const path = `/recovery-plans/${name}`
+  if (name === 'slow') vi.spyOn(layers(), 'canCopyInstantly').mockResolvedValue(false)
+  const clone = vi.spyOn(layers(), 'clone')
+  if (name === 'broken') clone.mockRejectedValue(new ApiError('no_space', 'The pool is full.'))
+  const { space } = layers()
+  vi.spyOn(layers(), 'space').mockImplementation(async id => ({ ...(await space(id)), spareBytes: -1 }))
+  await post(dr, '/recovery-plans', { name, groups: [{ standbyVmIds: [name] }], networkMappings })
+  await expect.poll(async () => (await dr.api.get(path)).state.vms[0].preview, SOON).toBeDefined()
+  const [{ preview, problem = '' }] = (await dr.api.get(path)).state.vms
+  expect([preview.losesPoints ?? false, problem.includes('copy')]).toEqual([name === 'slow', false])
+
+  await done(dr, `${path}/actions/fail-over`, { type: 'unplanned' })
+  await expectVm(name, 2, 1)
+  expect(clone.mock.calls.filter(([, { isInstant }]) => !isInstant)).toEqual([])
+  const [{ notes = '' }] = (await dr.api.get(`${path}/runs`)).items[0].vms
+  expect(notes.includes('points were not kept')).toBe(name !== 'tight')
+  if (name === 'tight') expect((await timesOf(name))[0]).toBe(first)
+  else await expect.poll(() => volumesOf(name), SOON).toHaveLength(1)
+})
+
 it('pauses the standby of a failover that was interrupted when its VM had the copies', async () => {
   const { dr } = sites
   const { first } = await withHistory('cut')
@@ -155,6 +183,7 @@ it('keeps the points of a paused standby, and its place in a plan beside a secon
   const second = await post(hq, '/replications', { name: 'held', vmId: 'held', siteId, enabled: false })
   expect(second.state.standby.id).not.toBe(id)
   const planOf = () => dr.api.get('/recovery-plans/held')
+  using _slow = vi.spyOn(layers(), 'canCopyInstantly').mockResolvedValue(false)
   const full = vi.spyOn(layers(), 'space').mockResolvedValue({ sizeBytes: 0, availableBytes: 0, spareBytes: -1 })
   await dr.api.send('PATCH', '/standby-vms/held', { networkMappings })
   await expect.poll(async () => (await planOf()).state.vms[0].problem, SOON).toContain('takes a copy of the disks')

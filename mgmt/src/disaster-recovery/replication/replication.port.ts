@@ -35,6 +35,10 @@ export interface ChosenPoint {
   commit?: Commit
   isNewest: boolean
   keepsPoints: boolean
+  /** The points are only kept because that is instant, so they must not hold up the failover. */
+  isOptional?: boolean
+  /** Its other points are lost by default, because keeping them would take a copy of the disks. */
+  losesPoints?: boolean
 }
 
 /** The recovery points of a standby on this host. The calls with a task need its lock. */

@@ -58,6 +58,9 @@ export const FailoverPreview = z
     }),
     securityGroups: z.array(SecurityGroupMapping.extend({ isMapped: z.boolean() })),
     addresses: z.array(FailoverAddress),
+    losesPoints: z.boolean().optional().meta({
+      description: 'its pool cannot clone instantly, so its earlier recovery points are lost without `keepPoints`',
+    }),
     leftBehind: z.array(z.string()).meta({ description: 'what applies to the VM only at its source' }),
   })
   .meta({ description: 'what a failover makes of the project, the security groups and the addresses of the VM' })

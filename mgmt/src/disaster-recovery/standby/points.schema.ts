@@ -36,7 +36,7 @@ export const pointFields = {
   }),
   keepPoints: z.boolean().optional().meta({
     description:
-      'the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true, except in a planned failover',
+      'the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at`, for a paused replica, and in an unplanned failover where the pool clones instantly',
   }),
 }
 export type PointChoice = z.infer<z.ZodObject<typeof pointFields>>

@@ -7,6 +7,8 @@ import { finishUpdate, isHandedOver } from './update.ts'
 
 /** The disks that a failover gives to its VM: those of the standby, or copies of them. */
 
+export const POINTS_LOST = 'Its earlier recovery points were not kept, because its disks could not be cloned instantly.'
+
 export interface TakenState {
   held: Held
   /** Called when the VM has the volumes. */
@@ -38,11 +40,12 @@ export async function takeState(
   if (standby.config.replication) await replicas.seal(standby)
   // What has already failed over is refused by `finishUpdate`.
   let point = (await isHandedOver(context, standby)) ? undefined : await replicas.points.choose(standby, choice)
+  const hadPoints = point?.isOptional || point?.losesPoints
   const isRoutine = choice.at === undefined && standby.config.enabled
   if (point?.keepsPoints && isRoutine) {
     // Applying the queued logs discards a damaged one, which would fail the copy.
     await finishUpdate(context, standby, task).catch(withWayOut)
-    point = await replicas.points.choose(standby, { keepPoints: true })
+    point = await replicas.points.choose(standby, choice)
   }
   if (point?.keepsPoints) {
     // Until the VM has the copies, the seal keeps cycles out, and so keeps points from expiring.
@@ -53,9 +56,18 @@ export async function takeState(
       if (expires) task.log('The standby is paused, and is deleted when its recovery points have had their hours')
       else task.log('The standby is paused. Delete it when the VM has proven good')
     }
-    return { held: await replicas.points.copy(standby, point, task), release }
+    try {
+      return { held: await replicas.points.copy(standby, point, task), release }
+    } catch (error) {
+      if (!point.isOptional || task.signal.aborted) throw error
+      context.core.log.warn({ err: error, standby: standby.name }, 'the disks of a standby were not cloned')
+    }
   }
   if (point && !point.isNewest) await replicas.points.rewind(standby, point, task)
   await finishUpdate(context, standby, task).catch(standby.config.replication ? withWayOut : undefined)
-  return { held: await standbys.requireHeld(standby), release: () => standbys.forget(standby) }
+  const release = async () => {
+    await standbys.forget(standby)
+    if (hadPoints) task.log(POINTS_LOST)
+  }
+  return { held: await standbys.requireHeld(standby), release }
 }

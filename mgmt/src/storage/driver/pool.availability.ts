@@ -16,6 +16,7 @@ const SYNCHRONOUS: ReadonlySet<PropertyKey> = new Set(['streamUpload'])
 const READS: ReadonlySet<PropertyKey> = new Set([
   ...['volumeInfo', 'listVolumeIds', 'listImageIds', 'listUploadIds', 'findVolumes', 'uploadOffset', 'sizeOfUpload'],
   ...['diskImage', 'list', 'behind', 'stateBytes', 'hasState', 'listStates', 'listDumps', 'findDump', 'listOtherFiles'],
+  'canCopyInstantly',
 ])
 
 /** The first attempt to connect a pool has not ended, so nothing has failed yet. */

@@ -1,5 +1,6 @@
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
 import { ApiError } from '../../core/api/errors.ts'
+import { newId } from '../../core/lib/id.ts'
 import { withDiskSocket, withDiskWriter } from '../../system/disks/disk-writer.ts'
 import { removeBrokenBitmaps } from '../../system/disks/qemu-img.bitmaps.ts'
 import * as qemuLayers from '../../system/disks/qemu-img.layers.ts'
@@ -14,7 +15,7 @@ import { createLayerFiles } from './layer.files.ts'
 import { identicalFiles, overlayCreator } from './layer.overlay.ts'
 import { applyRemedy, checkIntegrity, measured, measuredForeign, readingForeign } from './pool.convert.ts'
 import { createFilePool } from './pool.files.ts'
-import { chainOf } from './volume.files.ts'
+import { baseOf, chainOf } from './volume.files.ts'
 
 export interface DirPoolOptions {
   root: string
@@ -66,6 +67,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
   const space = () => files.spaceOf(options.root)
   const pool = createFilePool({ ...options, isFull: async () => usableBytesIn(await space()) === 0 })
   let prepared = false
+  let hasReflinks: boolean | undefined
 
   /** Refuses all operations while the pool's file system is missing; creates the directories at first use. */
   const online = async () => {
@@ -172,6 +174,19 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
         await readingForeign(source, signal, () => qemuImg.convertToQcow2(source, path, percent, signal, how))
         if (sizeBytes > virtualSizeBytes) await qemuImg.resize(path, 'qcow2', sizeBytes, undefined, how)
       })
+    },
+
+    async canCopyInstantly({ path, format }) {
+      await online()
+      hasReflinks ??= await files.hasReflinks(join(options.root, `.limiquantix-reflink-${newId()}`))
+      // The copy of an overlay would depend on its backing file.
+      return hasReflinks && format === 'qcow2' && (await baseOf(path)) === undefined
+    },
+
+    async copyInstantly(file, volumeId) {
+      await online()
+      const path = pool.volumePath(volumeId)
+      await removeOnFailure(path, () => files.reflink(file.path, path))
     },
 
     async writeVolume(file, signal, use) {

@@ -131,6 +131,14 @@ export function createSimPool(options: SimPoolOptions): SimPool {
       }
     },
 
+    canCopyInstantly: async file => (await chainOf(file)).paths.length === 1,
+    async copyInstantly({ path }, volumeId) {
+      await mayFail(volumeId)
+      await files.setLength(pool.volumePath(volumeId), (await files.measure(path))?.sizeBytes ?? 0, 'wx')
+      const content = await readSimDisk(path)
+      if (content !== 0) await writeSimDisk(pool.volumePath(volumeId), content)
+    },
+
     writeVolume: ({ path }, _signal, use) =>
       use({
         write: (offset, data) => files.writeAt(path, offset, data),

@@ -49,10 +49,22 @@ export interface LayerPort {
   sizeOf(volumeId: string, file: DiskFile): Promise<number | undefined>
   /** All files in the pool of a volume, each with its backing file. */
   list(volumeId: string): Promise<VolumeLayer[]>
-  /** Creates a volume with the content of a file: based on it when `linked`, otherwise a copy, also in another pool. */
+  /** Whether its pool can copy the current file of a volume by sharing its blocks, which takes no time and no space. */
+  canCopyInstantly(volumeId: string): Promise<boolean>
+  /**
+   * Creates a volume with the content of a file: based on it when `linked`, otherwise a copy, also in another pool.
+   * `isInstant` requires `canCopyInstantly`, and the same pool.
+   */
   clone(
     source: { volumeId: string; file: DiskFile },
-    volume: { id?: string; name: string; owner: ResourceRef; linked: boolean; poolId?: string | undefined },
+    volume: {
+      id?: string
+      name: string
+      owner: ResourceRef
+      linked: boolean
+      isInstant?: boolean
+      poolId?: string | undefined
+    },
     task: CopyTask,
   ): Promise<{ id: string }>
   /** Changes the content of a volume that no VM uses. Throws `no_space` when only the reserve of its pool is left. */

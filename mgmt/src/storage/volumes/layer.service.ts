@@ -110,7 +110,12 @@ export function createLayerService(context: StorageContext): LayerPort {
     },
 
     list: async volumeId => await (await open(volumeId)).layers.list(),
-    async clone({ volumeId, file }, { id = newId(), name, owner, linked, poolId: wantedId }, { progress, signal }) {
+    async canCopyInstantly(volumeId) {
+      const { record, driver, layers } = await open(volumeId)
+      return (await driver.canCopyInstantly?.(await layers.behind(driver.currentFile(record)))) ?? false
+    },
+    async clone({ volumeId, file }, wanted, { progress, signal }) {
+      const { id = newId(), name, owner, linked, isInstant, poolId: wantedId } = wanted
       const { record: original, driver, layers } = await open(volumeId)
       const sizeBytes = await requireSize(volumeId, file)
       if (linked) await checkDepth(volumeId, file)
@@ -120,7 +125,7 @@ export function createLayerService(context: StorageContext): LayerPort {
       const target = pools.driverOf(poolId)
       // A linked clone is always thin, even if its source is thick.
       const isThick = provisioning === 'thick' && !linked && hasFiles(target)
-      if (isThick) checkNewVolume(sizeBytes, undefined, await target.space(), provisioning)
+      if (isThick && !isInstant) checkNewVolume(sizeBytes, undefined, await target.space(), provisioning)
       const config = { poolId, sizeBytes, description: '', ...(isThick && { provisioning }) }
       const record = await records.volumes.create({ id, name, config, phase: 'creating', hostId: core.hostId, owner })
       try {
@@ -133,7 +138,8 @@ export function createLayerService(context: StorageContext): LayerPort {
         const copy = async () => {
           await driver.connect?.(file)
           const disk = { ...file, virtualSizeBytes: sizeBytes }
-          await target.copyToVolume(disk, record.id, sizeBytes, progress, signal, config.provisioning)
+          if (isInstant && target.copyInstantly) await target.copyInstantly(file, record.id)
+          else await target.copyToVolume(disk, record.id, sizeBytes, progress, signal, config.provisioning)
           return await target.layers.ensurePermanentName(record)
         }
         const linkWhenFree = () => (hasFiles(driver) ? link() : inTurn(link))

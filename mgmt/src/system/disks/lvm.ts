@@ -196,6 +196,10 @@ export const createVolume = (group: string, pool: string, name: string, sizeByte
 export const createThinSnapshot = (group: string, origin: string, name: string): Promise<void> =>
   change('lvcreate', '--snapshot', '--setactivationskip', 'y', '--name', name, `${group}/${origin}`)
 
+/** Creates an ordinary, active thin volume that shares the blocks of `origin`. Either can be removed first. */
+export const cloneThinVolume = (group: string, origin: string, name: string): Promise<void> =>
+  change('lvcreate', '--snapshot', '--setactivationskip', 'n', '--name', name, `${group}/${origin}`)
+
 /** The numbers that the thin volumes of a group have in their pools, by name. */
 export async function thinIds(group: string): Promise<Map<string, number>> {
   const table = await lvm('lvs', ['--noheadings', '--options', 'lv_name,thin_id', group], READ_MS)

@@ -76,6 +76,27 @@ export async function copy(from: string, to: string): Promise<void> {
   await copyFile(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL)
 }
 
+/** The same, but fails instead of copying data. */
+export async function reflink(from: string, to: string): Promise<void> {
+  await copyFile(from, to, constants.COPYFILE_FICLONE_FORCE | constants.COPYFILE_EXCL)
+}
+
+/** Whether the file system of `path` has reflinks. Two temporary files get names that begin with `path`. */
+export async function hasReflinks(path: string): Promise<boolean> {
+  const [from, to] = [`${path}.from`, `${path}.to`]
+  try {
+    await setLength(from, 4096, 'wx')
+    await reflink(from, to)
+    return true
+  } catch (error) {
+    if (['ENOTSUP', 'ENOTTY', 'ENOSYS', 'EINVAL', 'EXDEV'].includes((error as { code?: string }).code ?? ''))
+      return false
+    throw error
+  } finally {
+    for (const each of [from, to]) await remove(each)
+  }
+}
+
 /** Replaces the content of a file with that of another, keeping its owner and permissions. */
 export async function overwrite(from: string, to: string): Promise<void> {
   await copyFile(from, to)

@@ -33,6 +33,7 @@ function Changes({ name, preview }: { name: string; preview: FailoverPreview }) 
         ? [`Network adapter on ${network}`, mac, <StateBadge key={mac} tone="warn" label="Omitted" />]
         : [`Network adapter on ${network}`, 'Omitted', mac],
     ),
+    ...(preview.losesPoints ? [['Earlier recovery points', 'Kept', 'Lost, unless you have the disks copied']] : []),
     ...addresses.map(({ mac, network, from, to, method }) => [
       `Address on ${network}`,
       from ?? `Unknown (${mac})`,

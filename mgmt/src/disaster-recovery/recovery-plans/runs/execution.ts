@@ -33,7 +33,7 @@ export function createExecution(
   onChange: () => void,
 ) {
   const { signal } = task
-  // Copying the disks would prolong the downtime of a guest that is known to work.
+  // The guest of a planned failover is known to work, so it needs no earlier points.
   const mappings = mappingsIn(run.type === 'planned' ? { ...config, keepPoints: config.keepPoints ?? false } : config)
   const began = Date.parse(run.startedAt)
   const seconds = (ms: number) => Math.max(0, Math.round(ms / 1000))

@@ -38,8 +38,16 @@ export function recoveryPoints(context: ReplicationContext, states: ReplicaState
     return new ApiError('invalid_request', message, { details: { field: 'at' } })
   }
 
-  const requireRoomForCopies = async ({ disks }: Held) => {
-    const byPool = Map.groupBy(disks, ({ volumeId }) => storage.describeVolume(volumeId)?.poolId)
+  /** An error is no reason to give up the points: the failover tries it. */
+  const isInstant = ({ volumeId }: { volumeId: string }) => storage.layers.canCopyInstantly(volumeId).catch(() => true)
+
+  const slowDisksOf = async ({ disks }: Held) => {
+    const instant = await Promise.all(disks.map(isInstant))
+    return disks.filter((_, at) => !instant[at])
+  }
+
+  const requireRoomForCopies = async (held: Held) => {
+    const byPool = Map.groupBy(await slowDisksOf(held), ({ volumeId }) => storage.describeVolume(volumeId)?.poolId)
     for (const inPool of byPool.values()) {
       const volumeIds = inPool.map(({ volumeId }) => volumeId)
       const [first = ''] = volumeIds
@@ -69,11 +77,13 @@ export function recoveryPoints(context: ReplicationContext, states: ReplicaState
       standby,
       disks.map(({ volumeId }) => volumeId),
     )
-    task.log('Copying the disks, so that the standby keeps its recovery points')
+    const how = (await slowDisksOf(held)).length > 0 ? 'Copying the disks' : 'Cloning the disks without copying data'
+    task.log(`${how}, so that the standby keeps its recovery points`)
     await forEachDisk(disks, task, async (disk, part) => {
       const volumeId = volumeOf(held, disk.id)
       const { path, format } = await storage.volumeForVm(volumeId)
-      const copy = { id: disk.volumeId, owner: standbyRef(standby), linked: false }
+      const isInstant = await storage.layers.canCopyInstantly(volumeId)
+      const copy = { id: disk.volumeId, owner: standbyRef(standby), linked: false, isInstant }
       await withFreeName(volumeName(standby.name, disks.indexOf(disk) + 1), copy.id, name =>
         storage.layers.clone({ volumeId, file: { path, format } }, { ...copy, name }, part),
       )
@@ -88,9 +98,11 @@ export function recoveryPoints(context: ReplicationContext, states: ReplicaState
     async choose(standby, { at, keepPoints }) {
       const newest = await standbys.requireHeld(standby)
       // The newest state may be the damaged one. Whoever has paused a standby already suspects that.
-      const keepsPoints =
-        keepPoints ?? (at !== undefined || !standby.config.enabled || (await list(standby)).items.length > 1)
-      if (at === undefined && !keepsPoints) return { held: newest, isNewest: true, keepsPoints: false }
+      const isOptional = keepPoints === undefined && at === undefined && standby.config.enabled
+      const hasPoints = isOptional && (await list(standby)).items.length > 1
+      const losesPoints = hasPoints && (await slowDisksOf(newest)).length > 0
+      const keepsPoints = isOptional ? hasPoints && !losesPoints : (keepPoints ?? true)
+      if (at === undefined && !keepsPoints) return { held: newest, isNewest: true, keepsPoints: false, losesPoints }
       const timeMs = at === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(at)
       if (!standby.config.replication) {
         if (Date.parse(newest.backupTime) > timeMs) throw await tooEarly(standby)
@@ -101,7 +113,7 @@ export function recoveryPoints(context: ReplicationContext, states: ReplicaState
       const { commit, note, isNewest } = point
       // Cycles without changes have confirmed the newest point since it was captured.
       const backupTime = isNewest && Date.parse(newest.backupTime) <= timeMs ? newest.backupTime : commit.capturedAt
-      return { held: { ...heldOf(commit, note), backupTime }, commit, isNewest, keepsPoints }
+      return { held: { ...heldOf(commit, note), backupTime }, commit, isNewest, keepsPoints, isOptional }
     },
 
     async requireRoom({ held, keepsPoints }) {

@@ -96,7 +96,7 @@ export function createSimCephType(
     },
     open(pool, source) {
       const driver = type.open(pool, source)
-      return hasFiles(driver) ? withoutFiles(driver) : driver
+      return hasFiles(driver) ? { ...withoutFiles(driver), canCopyInstantly: async () => false } : driver
     },
     cluster: async (pool, { disks: ids = [], copies = 3 }) =>
       simClusterState(

@@ -24,7 +24,7 @@ export const createLvmPool = (place: Pick<Place, 'group' | 'thinPool'>): VolumeD
  * qcow2 disk has written there is read. `run` runs the programs that write to them.
  */
 export function createDevicePool(volumes: Volumes, run: Run = writeOutside): VolumeDriver {
-  const { isThick = false } = volumes
+  const { isThick = false, cloning } = volumes
   const format = isThick ? 'qcow2' : 'raw'
   const firstFile = (volumeId: string) => volumes.fileOf({ volumeId, number: 1, format })
   const currentFile = ({ id, config }: VolumeRef): DiskFile => config?.file ?? firstFile(id)
@@ -92,6 +92,11 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
         await sync(path)
       })
     },
+
+    ...(cloning && {
+      canCopyInstantly: async file => file.format === 'raw' && (await cloning.supports(file)),
+      copyInstantly: (file, volumeId) => cloning.clone(file, firstFile(volumeId)),
+    }),
 
     serveVolume: (file, signal, use) => withDiskSocket(file, { run, signal }, use),
     writeVolume: (file, signal, use) => withDiskWriter(file, { run, signal }, use),

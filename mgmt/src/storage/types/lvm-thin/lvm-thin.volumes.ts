@@ -70,6 +70,8 @@ export interface Volumes {
   reader?(how?: Age): Promise<ReadAt>
   /** An existing one is kept. `base` is its future backing file. */
   make(file: DiskFile, sizeBytes: number, base?: DiskFile): Promise<void>
+  /** For pools that can create a device with the blocks of another, without copying them. */
+  readonly cloning?: { supports(file: DiskFile): Promise<boolean>; clone(from: DiskFile, to: DiskFile): Promise<void> }
   /** Enlarges one to at least this size; a larger one is not changed. */
   grow(file: DiskFile, sizeBytes: number): Promise<void>
   remove(file: DiskFile): Promise<void>
@@ -136,6 +138,16 @@ export function volumesIn({ group, thinPool }: { group: string; thinPool: string
   return {
     list: () => list(),
     tracking,
+    ...(thinPool !== undefined && {
+      cloning: {
+        supports: async ({ path }) =>
+          (await groupNow()).volumes.some(({ name, pool }) => pathOf(name) === path && pool === thinPool),
+        async clone(from, to) {
+          await files.sync(from.path)
+          await changing(lvm.cloneThinVolume(group, nameIn(from.path), nameIn(to.path)))
+        },
+      },
+    }),
     find,
     fileOf: part => ({ path: pathOf(nameOf(part)), format: part.format }),
 

@@ -35,7 +35,7 @@ export function createSimSharedDiskType(
     fence: simFence('scsi-reservation'),
     open(pool, source) {
       const driver = type.open(pool, source)
-      return hasFiles(driver) ? withoutFiles(driver) : driver
+      return hasFiles(driver) ? { ...withoutFiles(driver), canCopyInstantly: async () => false } : driver
     },
   }
 }

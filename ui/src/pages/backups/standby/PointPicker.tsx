@@ -115,10 +115,13 @@ export function usePointPicker(
 ) {
   const [start, setStart] = useState<'newest' | 'earlier'>(isFixed ? 'earlier' : 'newest')
   const [chosenMs, setChosenMs] = useState(initialAt ? Date.parse(initialAt) : undefined)
-  const [keepPoints, setKeepPoints] = useState(true)
+  const [chosenKeep, setKeepPoints] = useState<boolean>()
   const isEarlier = start === 'earlier' && standbyIds.length > 0
   const standbys = useQuery(standbyQueries.list()).data
   const mayKeep = canKeep && standbys?.some(({ id, config }) => standbyIds.includes(id) && config.replication)
+  const slow = (standbys ?? []).filter(({ id, state }) => standbyIds.includes(id) && state.preview?.losesPoints)
+  const losesPoints = !isEarlier && slow.length > 0
+  const keepPoints = chosenKeep ?? !losesPoints
   const lists = useQueries({ queries: (isEarlier ? standbyIds : []).slice(0, MAX_STANDBYS).map(standbyQueries.points) })
   const error = lists.find(list => list.error)?.error
   const points = lists.some(({ isPending }) => isPending) ? [] : mergePoints(lists.flatMap(({ data }) => data ?? []))
@@ -137,17 +140,21 @@ export function usePointPicker(
       {mayKeep && (
         <Checkbox
           label="Keep the recovery points"
-          hint="The disks are copied, and the standby stays, paused, so that you can try another point. Without it, the failover is faster and needs no space, but all other points are lost."
+          hint={
+            losesPoints
+              ? `The pools of ${slow.map(({ name }) => name).join(', ')} cannot clone instantly. Their earlier points are lost, unless you select this and wait for a copy of the disks.`
+              : 'The standby stays, paused, so that you can try another point. Without it, all other points are lost.'
+          }
           checked={keepPoints}
           onChange={setKeepPoints}
         />
       )}
     </>
   )
-  // The service keeps them by default, and decides for each standby of a plan.
+  // Unless the preset is changed, the service decides for each standby of a plan.
   const choice = {
     ...(isEarlier && isValid && { at: isoOf(timeMs) }),
-    ...(mayKeep && !keepPoints && { keepPoints }),
+    ...(mayKeep && keepPoints === losesPoints && { keepPoints }),
   }
   return {
     field,
