@@ -1813,6 +1813,8 @@ export type FailoverPreview = {
     isMapped: boolean
   }>
   addresses: FailoverAddress[]
+  /** its pool cannot clone instantly, so its earlier recovery points are lost without `keepPoints` */
+  losesPoints?: boolean | undefined
   /** what applies to the VM only at its source */
   leftBehind: string[]
 }
@@ -5399,7 +5401,7 @@ export type RecoveryPlanFailover = {
   vms?: string[] | undefined
   /** starts from the last recovery point at or before this time, instead of the newest */
   at?: string | undefined
-  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true, except in a planned failover */
+  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at`, for a paused replica, and in an unplanned failover where the pool clones instantly */
   keepPoints?: boolean | undefined
   /** how long a guest may take to shut down */
   shutdownSeconds?: number | undefined
@@ -7161,7 +7163,7 @@ export type StandbyVmFailover = {
   update?: boolean | undefined
   /** starts from the last recovery point at or before this time, instead of the newest */
   at?: string | undefined
-  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true, except in a planned failover */
+  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at`, for a paused replica, and in an unplanned failover where the pool clones instantly */
   keepPoints?: boolean | undefined
   /** of the VM; when absent, the `name` in the preview of the standby */
   name?: string | undefined

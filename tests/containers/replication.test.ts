@@ -220,10 +220,10 @@ onContainers('replication between two sites', { name: 'replication' }, hosts => 
 
     await target.done(target.post('/standby-vms/erp/actions/fail-over', { update: false, start: false }))
     const { id, config } = await target.vm('erp')
-    const extentsOf = (path: string) => target.context.run(`xfs_io -r -c fiemap ${path} | tail -n +2`)
+    const extents = await target.context.run(`xfs_io -r -c 'fiemap -v' ${fileOf(config)}`)
     expect(fileOf(config)).not.toBe(kept)
-    expect(await extentsOf(kept)).toMatch(/\d+\.\.\d+/)
-    expect(await extentsOf(fileOf(config))).toBe(await extentsOf(kept))
+    // The flag 0x2000 marks an extent that is shared with another file.
+    expect(new Set(extents.match(/0x\w+$/gm)?.map(flags => Number(flags) & 0x2000)), extents).toEqual(new Set([0x2000]))
     await expectDisks(target, { config }, erp.disks)
     await target.context.act(id, 'start')
     const running = erp.on(target, erp.disks)

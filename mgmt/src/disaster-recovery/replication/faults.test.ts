@@ -167,6 +167,6 @@ it('deletes the saved memory of the snapshots that a failover within a site disc
   await post(hq, '/replications', { name: 'saved', vmId: 'saved', targetHost: 'hq', enabled: false })
   await done(hq, '/vms/saved/actions/stop')
   await cycle('saved')
-  await done(hq, '/standby-vms/saved/actions/fail-over', { update: false })
+  await done(hq, '/standby-vms/saved/actions/fail-over?acceptLoss=data', { update: false })
   await expect.poll(() => stateBytes(id), SOON).toBe(0)
 })

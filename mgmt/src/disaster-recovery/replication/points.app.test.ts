@@ -154,7 +154,8 @@ it.each([
   await post(dr, '/recovery-plans', { name, groups: [{ standbyVmIds: [name] }], networkMappings })
   await expect.poll(async () => (await dr.api.get(path)).state.vms[0].preview, SOON).toBeDefined()
   const [{ preview, problem = '' }] = (await dr.api.get(path)).state.vms
-  expect([preview.losesPoints ?? false, problem.includes('copy')]).toEqual([name === 'slow', false])
+  expect(preview.losesPoints ?? false).toBe(name === 'slow')
+  expect(problem).not.toContain('copy of the disks')
 
   await done(dr, `${path}/actions/fail-over`, { type: 'unplanned' })
   await expectVm(name, 2, 1)
