@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { decodeText } from './answers.decode.ts'
+import { decodeExactly } from '../mgmt/src/core/lib/decode-text.ts'
 import { type AnswerProblem, parseAnswers } from './answers.ts'
 
 /** The result of the command: text for both streams, and the exit code. */
@@ -17,7 +17,7 @@ export async function checkAnswerFile(file: string): Promise<CommandResult> {
   } catch (error) {
     return failed(`${file}: cannot be read (${errorCode(error)})\n`)
   }
-  const decoded = decodeText(bytes)
+  const decoded = decodeExactly(bytes)
   if ('message' in decoded) return failed(`${file}:${decoded.line}:1: ${decoded.message}\n`)
   const result = parseAnswers(decoded.text)
   const lines = (problems: readonly AnswerProblem[], kind = '') =>

@@ -1,6 +1,5 @@
 import { parseDocument } from 'yaml'
-import { withLineFeeds } from './answers.decode.ts'
-import { parseAnswers } from './answers.ts'
+import { parseAnswers, withLineFeeds } from './answers.ts'
 
 /** Values of one machine, for answer files that are used for many. */
 export interface MachineValues {

@@ -1,7 +1,6 @@
 import { type Document, isAlias, isMap, isNode, isScalar, isSeq, type Node, visit } from 'yaml'
 import { z } from 'zod'
 import { parseBoundedYaml, pasteDamage } from '../mgmt/src/core/lib/bounded-yaml.ts'
-import { withLineFeeds } from './answers.decode.ts'
 import { hashWords, schemaMessage, syntaxMessage } from './answers.messages.ts'
 import { Answers } from './answers.schema.ts'
 import { closest, knownKeys, type SchemaNode } from './answers.suggest.ts'
@@ -166,3 +165,6 @@ function unknownKey(key: string, path: Path): string {
   if (meant !== undefined) return `the key "${key}" is unknown; did you mean "${meant}"?`
   return `this key is unknown; valid keys are ${known.join(', ')}`
 }
+
+/** The YAML library does not know files whose lines end in a carriage return alone. */
+export const withLineFeeds = (text: string): string => (text.includes('\n') ? text : text.replaceAll('\r', '\n'))

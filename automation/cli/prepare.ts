@@ -1,6 +1,6 @@
 /**
  * Builds `lqx` when npm installs it from a git URL. Node.js 20 runs this file from standard input, so it has no type
- * annotations. The clone has no packages; only the four that `lqx` needs are installed, as the lock file has them.
+ * annotations. The clone has no packages; only those that `lqx` needs are installed, as the lock file has them.
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, realpathSync, unlinkSync, writeFileSync } from 'node:fs'
@@ -13,13 +13,13 @@ const { name, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'
 
 function installTools() {
   const dependencies = Object.fromEntries(
-    ['commander', 'esbuild', 'fflate', 'ws'].map(each => [each, devDependencies[each]]),
+    ['@exodus/bytes', 'commander', 'esbuild', 'fflate', 'ws'].map(each => [each, devDependencies[each]]),
   )
   mkdirSync(tools, { recursive: true })
   writeFileSync(join(tools, 'package.json'), JSON.stringify({ dependencies }))
   const locked = Object.entries(JSON.parse(readFileSync('package-lock.json', 'utf8')).packages)
   const packages = Object.fromEntries(
-    locked.filter(([path]) => /^node_modules\/(commander|fflate|ws|esbuild|@esbuild\/.+)$/.test(path)),
+    locked.filter(([path]) => /^node_modules\/(@exodus\/bytes|commander|fflate|ws|esbuild|@esbuild\/.+)$/.test(path)),
   )
   writeFileSync(join(tools, 'package-lock.json'), JSON.stringify({ lockfileVersion: 3, packages }))
   const flags = ['--global=false', '--location=project', '--ignore-scripts', '--no-audit', '--prefer-offline']

@@ -1,5 +1,6 @@
 import { homedir } from 'node:os'
 import { Writable } from 'node:stream'
+import { decodeExactly } from '../../mgmt/src/core/lib/decode-text.ts'
 import { UsageError } from '../commands/values.ts'
 import { formatBytes, printable } from './format.ts'
 
@@ -72,13 +73,10 @@ export async function confirm(question: string, hint: string): Promise<void> {
   if (!/^y(es)?$/i.test((await ask(`${question} [y/N] `)).trim())) throw new Error('Cancelled.')
 }
 
-/** Windows PowerShell writes UTF-16, and other Windows programs begin UTF-8 with a byte order mark. */
 function decode(bytes: Buffer, source: string): string {
-  try {
-    return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8', { fatal: true }).decode(bytes)
-  } catch {
-    throw new UsageError(`${source} is not text in UTF-8 or UTF-16.`)
-  }
+  const decoded = decodeExactly(bytes)
+  if ('text' in decoded) return decoded.text
+  throw new UsageError(`${source}, line ${decoded.line}: ${decoded.message}.`)
 }
 
 /** `-` is standard input. The shells of Windows leave `~` to the program. */

@@ -4,7 +4,6 @@ import { type Grid, UnreadableExport } from './grid.ts'
 /** Excel saves CSV in the code page of Windows, unless it is asked for Unicode. */
 function textOf(bytes: Uint8Array): string {
   if (bytes[0] === 0xff || bytes[0] === 0xfe) return decodeText(bytes)
-  if (bytes[1] === 0) return new TextDecoder('utf-16le').decode(bytes)
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
   } catch {

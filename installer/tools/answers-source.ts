@@ -1,9 +1,9 @@
 import { access, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
+import { decodeExactly } from '../../mgmt/src/core/lib/decode-text.ts'
 import { mounted } from '../../mgmt/src/system/disks/mount.ts'
 import { waitForUdev } from '../../mgmt/src/system/disks/udevadm.ts'
-import { decodeText } from '../answers.decode.ts'
 import { MAX_CHARACTERS } from '../answers.ts'
 import { commandLineWords } from '../medium.ts'
 
@@ -39,7 +39,7 @@ type Say = (text: string) => void
 
 /** `what` names it if it is not text. */
 export function textOf(bytes: Uint8Array, what: string): string {
-  const decoded = decodeText(bytes)
+  const decoded = decodeExactly(bytes)
   if ('text' in decoded) return decoded.text
   throw new Error(`${what}, line ${decoded.line}: ${decoded.message}`)
 }

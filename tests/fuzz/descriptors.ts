@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
-import { decodeText } from '../../installer/answers.decode.ts'
 import { parseAnswers } from '../../installer/answers.ts'
 import { ApiError } from '../../mgmt/src/core/api/errors.ts'
+import { decodeExactly } from '../../mgmt/src/core/lib/decode-text.ts'
 import type { VmDescriptor } from '../../mgmt/src/storage/content/exported-vm.rules.ts'
 import { decodeDescriptor } from '../../mgmt/src/storage/content/text.rules.ts'
 import { disk, drive, file, item, ovf, setting, VIRTUALBOX_OVF, VMWARE_OVF } from '../../mgmt/src/testing/ovf.ts'
@@ -107,7 +107,7 @@ const answers: Target = {
     'version: 1\ndisks: {system: {minSize: 480GB}}\nadministrator:\n  password: "a long password" # a comment\n',
   ),
   parse(input) {
-    const decoded = decodeText(input)
+    const decoded = decodeExactly(input)
     return 'text' in decoded && parseAnswers(decoded.text).ok
   },
 }

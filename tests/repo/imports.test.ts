@@ -79,6 +79,30 @@ describe('programs are started in one place', () => {
   })
 })
 
+describe('the files of users are decoded in one place', () => {
+  const sources = repoFiles().filter(
+    path => isTypeScript(path) && /^(mgmt\/src|installer|automation|ui\/src)\//.test(path) && !isHelper(path),
+  )
+  const usersOf = (pattern: RegExp) => sources.filter(path => pattern.test(textOf(path)))
+
+  it('only core/lib/decode-text.ts uses the decoder, and no file looks for UTF-16', () => {
+    expect(usersOf(/@exodus\/bytes\//)).toEqual([`${SRC}core/lib/decode-text.ts`])
+    expect(usersOf(/['"]utf-16|readAsText|\bfiles?\b[^\s(]*\.text\(\)/)).toEqual([])
+  })
+
+  it('TextDecoder only reads fields and protocols whose encoding is fixed', () => {
+    expect(usersOf(/\bTextDecoder\b/)).toEqual([
+      // The exception: Excel saves CSV in a code page that the file does not declare.
+      'automation/rvtools/csv.ts',
+      `${SRC}auth/dn.rules.ts`,
+      `${SRC}storage/content/tar.rules.ts`,
+      `${SRC}system/machine/smbios.parse.ts`,
+      `${SRC}system/systemd/journalctl.parse.ts`,
+      `${SRC}vmware/vsphere/soap.ts`,
+    ])
+  })
+})
+
 describe('VMs are started in one place', () => {
   const usersOf = (call: RegExp) => files.filter(path => !path.endsWith('.contract.ts') && call.test(textOf(path)))
 
@@ -237,7 +261,7 @@ describe('rules, plans and parsers are pure', () => {
   it('import nothing with side effects, not even indirectly: no part of Node, no service, no driver, no store', () => {
     const effects = (to: string) =>
       to.startsWith('node:') ||
-      (isPackage(to) && !/^(zod|fast-xml-parser|yaml)$/.test(to)) ||
+      (isPackage(to) && !/^(zod|fast-xml-parser|yaml|ipaddr\.js|@exodus\/bytes\/.*)$/.test(to)) ||
       /\.(service|routes|steps|store|driver)(\.[a-z]+)?\.ts$/.test(to) ||
       ['system', 'core/store', 'core/tasks', 'core/events', 'core/http'].some(
         folder => isIn(folder)(to) && !to.endsWith('.schema.ts'),

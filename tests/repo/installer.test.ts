@@ -33,7 +33,7 @@ describe('the installer', () => {
   it('files directly in it import nothing with side effects, not even indirectly', () => {
     const effects = (to: string) =>
       to.startsWith('node:') ||
-      (isPackage(to) && !/^(zod|yaml)$/.test(to)) ||
+      (isPackage(to) && !/^(zod|yaml|ipaddr\.js|@exodus\/bytes\/.*)$/.test(to)) ||
       /^installer\/(.*\.command\.ts$|[^/]+\/)/.test(to) ||
       /^mgmt\/src\/(system|core\/(store|tasks|events|http))\/|\.(service|routes|store|driver)(\.[a-z]+)?\.ts$/.test(to)
     const ways = someOf(pure, 'pure files of the installer').map(path => wayTo(path, imports, effects))

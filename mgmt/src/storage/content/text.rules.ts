@@ -1,4 +1,4 @@
-import { decodeText } from '../../core/lib/decode-text.ts'
+import { decodeText, normalizeEncoding } from '../../core/lib/decode-text.ts'
 
 /** Descriptors and manifests are read into memory. */
 export const MAX_DESCRIPTOR_BYTES = 4 * 1024 * 1024
@@ -11,29 +11,18 @@ const LABELS: readonly [RegExp, string][] = [
   [/^windows-950/i, 'big5'],
 ]
 
-function strictly(bytes: Uint8Array, encoding: string): string | undefined {
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes)
-  } catch {
-    return undefined
-  }
+/**
+ * The code page in `.encoding` of VMware's files or in the XML declaration. A declaration of Unicode says nothing that
+ * the byte order mark does not, and .NET declares UTF-16 in files that it saves as UTF-8.
+ */
+export function declaredEncoding(text: string): string | undefined {
+  const name = /(?:^[ \t]*\.?|<\?xml[^>]{1,64})encoding[ \t]*=[ \t]*["']?([\w-]+)/im.exec(text)?.[1] ?? ''
+  const encoding = normalizeEncoding(LABELS.find(([pattern]) => pattern.test(name))?.[1] ?? name)
+  return encoding === null || encoding.startsWith('utf') ? undefined : encoding
 }
 
-/**
- * Text in UTF-16 with or without a byte order mark, in UTF-8, in the encoding that it declares, or else in the western
- * code page of Windows. Editors do not update the declaration, so it only counts when the text is not Unicode.
- */
-export function decodeDescriptor(bytes: Uint8Array): string {
-  const [first = 0, second = 0] = bytes
-  if (first >= 0xfe && second >= 0xfe) return decodeText(bytes)
-  if ((first === 0) !== (second === 0)) return new TextDecoder(first === 0 ? 'utf-16be' : 'utf-16le').decode(bytes)
-  const unicode = strictly(bytes, 'utf-8')
-  if (unicode !== undefined) return unicode
-  const western = new TextDecoder('windows-1252').decode(bytes)
-  const declared = /(?:^[ \t]*\.?|<\?xml[^>]{1,64})encoding[ \t]*=[ \t]*["']?(?!utf)([\w-]+)/im.exec(western)?.[1]
-  const label = declared && (LABELS.find(([name]) => name.test(declared))?.[1] ?? declared)
-  return (label && strictly(bytes, label)) || western
-}
+/** The declaration is ASCII, so it can be read before the encoding is known. */
+export const decodeDescriptor = (bytes: Uint8Array): string => decodeText(bytes, declaredEncoding(decodeText(bytes)))
 
 /** The lines of a text without the space around them. VMware pads some files with zero bytes. */
 export const linesOf = (text: string): string[] =>

@@ -218,11 +218,14 @@ it.each([
   expect(parseOvf(ovf({ version, os, items })).identity).toEqual({ biosUuid, serialNumber })
 })
 
+const declaring = (encoding: string, xml: string) =>
+  xml.replace(/^(<\?xml.*?\?>)?/, `<?xml version="1.0" encoding="${encoding}"?>`)
+
 it.each([
   ['UTF-8 with a byte order mark and CRLF', (xml: string) => Buffer.from(`\uFEFF${xml.replaceAll('\n', '\r\n')}`)],
   ['UTF-16 with a byte order mark', (xml: string) => Buffer.from(`\uFEFF${xml}`, 'utf16le')],
-  ['UTF-16 without one', (xml: string) => Buffer.from(xml, 'utf16le').swap16()],
-  ['Latin-1', (xml: string) => Buffer.from(xml, 'latin1')],
+  ['UTF-8 that is declared as UTF-16', (xml: string) => Buffer.from(declaring('utf-16', xml))],
+  ['Latin-1', (xml: string) => Buffer.from(declaring('ISO-8859-1', xml), 'latin1')],
   ['a padded file', (xml: string) => Buffer.from(`\n${xml}\0\0\0`)],
   [
     'a file with a comment and CDATA',

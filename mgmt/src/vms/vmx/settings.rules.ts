@@ -1,4 +1,5 @@
-import { decodeDescriptor, isBlankOrComment, linesOf, settingIn } from '../../storage/content/text.rules.ts'
+import { decodeText } from '../../core/lib/decode-text.ts'
+import { declaredEncoding, isBlankOrComment, linesOf, settingIn } from '../../storage/content/text.rules.ts'
 import { refused, short } from '../import/source.rules.ts'
 
 /** The keys and values of a .vmx file. It remembers which were read, so that the others can be named. */
@@ -8,13 +9,10 @@ const MAX_SETTINGS = 20_000
 const BY_NUMBER = new Intl.Collator('en', { numeric: true })
 
 /** Quotes, line breaks and other bytes are written as `|22`. */
-const unescaped = (value: string) =>
+const unescaped = (value: string, encoding: string | undefined) =>
   value.replace(/(\|[0-9a-f]{2})+/gi, run => {
-    const bytes = run.split('|').slice(1)
-    // The space keeps two bytes from being taken for UTF-16.
-    return decodeDescriptor(Uint8Array.of(32, 32, ...bytes.slice(0, 8192).map(hex => Number.parseInt(hex, 16)))).slice(
-      2,
-    )
+    const bytes = Uint8Array.from(run.split('|').slice(1, 8193), hex => Number.parseInt(hex, 16))
+    return decodeText(bytes, encoding)
   })
 
 export const isOn = (value: string | undefined): boolean => /^(true|yes|1)$/i.test(value ?? '')
@@ -34,6 +32,7 @@ export function settingsOf(text: string) {
     else if (earlier.value.toLowerCase() !== setting.value.toLowerCase()) earlier.conflict = index + 1
     if (all.size > MAX_SETTINGS) throw refused('This VMX file has too many settings for one VM.')
   }
+  const encoding = declaredEncoding(text)
   const unread = new Set(all.keys())
   return {
     /** Keys are in lower case. An empty value counts as none. */
@@ -44,7 +43,7 @@ export function settingsOf(text: string) {
         const lines = `lines ${setting.line} and ${setting.conflict}`
         throw refused(`This VMX file has two values for ${short(setting.key)}, in ${lines}. Remove one of them.`)
       }
-      return unescaped(setting?.value ?? '').trim() || undefined
+      return unescaped(setting?.value ?? '', encoding).trim() || undefined
     },
     /** The devices whose names match, such as `scsi0:1`, by their numbers. */
     devices: (pattern: RegExp): string[] =>

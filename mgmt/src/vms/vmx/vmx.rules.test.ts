@@ -47,7 +47,15 @@ it.each([
   ['a byte order mark and CRLF', (text: string) => Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`)],
   ['UTF-16', (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le')],
   ['windows-1252', (text: string) => Buffer.from(text.replace('UTF-8', 'windows-1252'), 'latin1')],
-  ['an outdated declaration', (text: string) => Buffer.from(text.replace('UTF-8', 'windows-1252'))],
+  [
+    'a code page, saved again as Unicode',
+    (text: string) => Buffer.from(`\uFEFF${text.replace('UTF-8', 'windows-1252')}`),
+  ],
+  [
+    'escapes in its code page',
+    (text: string) => Buffer.from(text.replace('UTF-8', 'windows-1252').replace('ü', '|FC')),
+  ],
+  ['an unknown encoding', (text: string) => Buffer.from(text.replace('UTF-8', 'other'))],
   ['keys in capitals', (text: string) => Buffer.from(text.replace(/^\S+/gm, key => key.toUpperCase()))],
   ['values without quotes', (text: string) => Buffer.from(text.replaceAll(' = ', '=').replaceAll('"', ''))],
   ['comments', (text: string) => Buffer.from(`#!/usr/bin/vmware\n\n${text.replaceAll('"\n', '" # a = "b"\n')}`)],

@@ -1,3 +1,4 @@
+import { decodeExactly } from '../../../core/lib/decode-text.ts'
 import { isMime, type MimePart, mimeParts } from './mime.parse.ts'
 import { lineAt, UserDataError } from './problem.rules.ts'
 
@@ -81,11 +82,8 @@ function recognise(typed: string, declared: string | undefined): { type: string;
 }
 
 function textIn(content: Uint8Array): string | undefined {
-  try {
-    return plainText(new TextDecoder('utf-8', { fatal: true }).decode(content))
-  } catch {
-    return undefined
-  }
+  const decoded = decodeExactly(content)
+  return 'text' in decoded ? plainText(decoded.text) : undefined
 }
 
 function fromMime({ type, headers, content, line, isEncoded }: MimePart): Part {

@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import type { SamlSettings } from '../../../../../mgmt/api-types.ts'
+import { decodeText } from '../../../../../mgmt/src/core/lib/decode-text.ts'
 import { api, getTagged } from '../../../api/client.ts'
 import { samlSettings } from '../../../api/user-queries.ts'
 import { QueryState } from '../../../components/QueryState.tsx'
@@ -58,7 +59,11 @@ function SamlFields({ fields, change, errors }: ProviderForm<Fields>) {
             accept=".xml"
             aria-label="Load the metadata from a file"
             className="text-ink-2 file:mr-2 file:rounded file:border file:px-2 file:py-1"
-            onChange={event => void event.target.files?.[0]?.text().then(metadata => change({ metadata }))}
+            onChange={event =>
+              void event.target.files?.[0]
+                ?.arrayBuffer()
+                .then(content => change({ metadata: decodeText(new Uint8Array(content)) }))
+            }
           />
         </>
       ) : (

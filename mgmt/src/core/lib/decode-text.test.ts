@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { decodeText } from './answers.decode.ts'
+import { decodeExactly } from './decode-text.ts'
 
 const TEXT = 'version: 1\r\nhostName: host-1\r\n# Büro\r\n'
 const utf16le = Buffer.from(TEXT, 'utf16le')
@@ -10,10 +10,12 @@ it.each<[string, Buffer]>([
   ['UTF-8 with a byte order mark: Notepad', Buffer.from(`\ufeff${TEXT}`)],
   ['UTF-16 with a byte order mark: PowerShell 5', Buffer.concat([Buffer.from([0xff, 0xfe]), utf16le])],
   ['UTF-16, the other way round', Buffer.concat([Buffer.from([0xfe, 0xff]), utf16be])],
-  ['UTF-16 without a byte order mark', utf16le],
-  ['the same, the other way round', utf16be],
-])('reads %s', (_, bytes) => expect(decodeText(bytes)).toEqual({ text: TEXT }))
+])('reads %s', (_, bytes) => expect(decodeExactly(bytes)).toEqual({ text: TEXT }))
 
-it('names the line with ambiguous characters', () => {
-  expect(decodeText(Buffer.from(TEXT, 'latin1'))).toEqual({ line: 3, message: 'is not UTF-8 text; save it as UTF-8' })
+it.each<[string, Buffer, number]>([
+  ['a code page', Buffer.from(TEXT, 'latin1'), 3],
+  ['UTF-16 without a byte order mark', utf16le, 1],
+  ['half a surrogate pair', Buffer.from('\ufeffa\n\ud83db', 'utf16le'), 2],
+])('refuses %s, and names the line', (_, bytes, line) => {
+  expect(decodeExactly(bytes)).toEqual({ line, message: 'is not UTF-8 text; save it as UTF-8' })
 })
