@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { NameServer } from '../mgmt/src/core/api/address.schema.ts'
-import { parseAddress, parseSubnet, withPrefixLength } from '../mgmt/src/core/lib/ipv4.ts'
+import { parseAddress, parseSubnet, withPrefixLength } from '../mgmt/src/core/lib/ip.ts'
 import { parseMac } from '../mgmt/src/core/lib/mac.ts'
 
 /** The part of the answer file about the management network. */

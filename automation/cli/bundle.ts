@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import { deriveCommands } from '../commands/derive.ts'
 
-export const LIBRARIES = ['@exodus/bytes', 'commander', 'fflate', 'ws']
+export const LIBRARIES = ['@exodus/bytes', 'commander', 'fflate', 'ipaddr.js', 'ws']
 
 /** What `built-in.ts` reads. `root` is the checkout. */
 export function buildInfo(root: string) {

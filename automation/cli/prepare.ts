@@ -13,13 +13,15 @@ const { name, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'
 
 function installTools() {
   const dependencies = Object.fromEntries(
-    ['@exodus/bytes', 'commander', 'esbuild', 'fflate', 'ws'].map(each => [each, devDependencies[each]]),
+    ['@exodus/bytes', 'commander', 'esbuild', 'fflate', 'ipaddr.js', 'ws'].map(each => [each, devDependencies[each]]),
   )
   mkdirSync(tools, { recursive: true })
   writeFileSync(join(tools, 'package.json'), JSON.stringify({ dependencies }))
   const locked = Object.entries(JSON.parse(readFileSync('package-lock.json', 'utf8')).packages)
   const packages = Object.fromEntries(
-    locked.filter(([path]) => /^node_modules\/(@exodus\/bytes|commander|fflate|ws|esbuild|@esbuild\/.+)$/.test(path)),
+    locked.filter(([path]) =>
+      /^node_modules\/(@exodus\/bytes|commander|fflate|ipaddr\.js|ws|esbuild|@esbuild\/.+)$/.test(path),
+    ),
   )
   writeFileSync(join(tools, 'package-lock.json'), JSON.stringify({ lockfileVersion: 3, packages }))
   const flags = ['--global=false', '--location=project', '--ignore-scripts', '--no-audit', '--prefer-offline']

@@ -1,6 +1,6 @@
 import { ApiError } from '../core/api/errors.ts'
 import { inTurnsByKey } from '../core/lib/in-turn.ts'
-import { subnetOf } from '../core/lib/subnet.ts'
+import { subnetOf } from '../core/lib/ip.ts'
 import { expiringMap } from './expiring-map.ts'
 
 /** Delays after failed attempts, in milliseconds. */

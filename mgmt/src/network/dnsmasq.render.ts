@@ -1,4 +1,4 @@
-import { netmask, parseAddress, parseSubnet } from '../core/lib/ipv4.ts'
+import { netmask, parseAddress, parseSubnet } from '../core/lib/ip.ts'
 import { dnsmasqDhcpOptions } from './dhcp/options.render.ts'
 import { gatewayOf, type NatConfig, natOf, servesDns } from './nat.rules.ts'
 import type { NetworkSpec } from './network.driver.ts'

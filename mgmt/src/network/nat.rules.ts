@@ -7,7 +7,7 @@ import {
   PRIVATE,
   parseAddress,
   parseSubnet,
-} from '../core/lib/ipv4.ts'
+} from '../core/lib/ip.ts'
 import { bootProblem } from './dhcp/options.rules.ts'
 import type { NetworkConfig } from './network.schema.ts'
 

@@ -1,5 +1,5 @@
 import { ApiError } from '../core/api/errors.ts'
-import { formatAddress, parseAddress } from '../core/lib/ipv4.ts'
+import { formatAddress, parseAddress } from '../core/lib/ip.ts'
 import { gatewayOf, natOf } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
 import type { Lease } from './network.schema.ts'

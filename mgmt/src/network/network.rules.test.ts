@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { UnicastMac } from '../core/api/address.schema.ts'
 import { newId } from '../core/lib/id.ts'
-import { formatAddress, netmask, overlap, parseAddress, parseSubnet } from '../core/lib/ipv4.ts'
+import { formatAddress, netmask, overlap, parseAddress, parseSubnet } from '../core/lib/ip.ts'
 import { gatewayOf } from './nat.rules.ts'
 import { bridgeMac, bridgeOf, checkChange, checkConfig, freeNatConfig, isOurBridge } from './network.rules.ts'
 

@@ -1,5 +1,5 @@
 import { ApiError } from '../core/api/errors.ts'
-import { overlap, parseSubnet } from '../core/lib/ipv4.ts'
+import { overlap, parseSubnet } from '../core/lib/ip.ts'
 import { uplinkBridgeOf } from './host-networks/devices.rules.ts'
 import { isSameName } from './host-networks/host-network.rules.ts'
 import type { HostLinkState } from './host-networks/host-network.schema.ts'

@@ -1,7 +1,5 @@
-import { BlockList, isIP } from 'node:net'
+import { inNetworks } from '../core/lib/ip.ts'
 import { parseException } from './proxy.rules.ts'
-
-const familyOf = (address: string) => (address.includes(':') ? 'ipv6' : 'ipv4')
 
 /** As in curl, names are not resolved for this: a subnet matches only URLs that have an address in them. */
 export function isException(url: URL, exceptions: readonly string[]): boolean {
@@ -14,8 +12,6 @@ export function isException(url: URL, exceptions: readonly string[]): boolean {
       const { name } = exception
       return (name === '' || `.${host}`.endsWith(`.${name}`)) && (exception.port ?? port) === port
     }
-    const subnet = new BlockList()
-    subnet.addSubnet(exception.network, exception.prefix, familyOf(exception.network))
-    return isIP(address) !== 0 && subnet.check(address, familyOf(address))
+    return inNetworks([`${exception.network}/${exception.prefix}`])(address)
   })
 }

@@ -1,4 +1,4 @@
-import { contains, formatSubnet, overlap, parseSubnet } from '../../core/lib/ipv4.ts'
+import { contains, formatSubnet, overlap, parseSubnet } from '../../core/lib/ip.ts'
 /** Hosts route the subnet of an overlay network to its guests, so members must not choose that of a real network. */
 export function whyNotInRange(subnet: string, range: string | null | undefined): string | undefined {
   if (!range) return 'This project has no address range for networks. Ask an administrator to set one.'

@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { EventHub } from '../../core/events/event-hub.ts'
-import { inNetworks } from '../../core/lib/in-networks.ts'
+import { inNetworks } from '../../core/lib/ip.ts'
 import type { SettingsStore } from '../settings.store.ts'
 import type { TwoFactorSettings } from '../two-factor/two-factor.schema.ts'
 import { obstacleTo, type Situation } from './security.rules.ts'

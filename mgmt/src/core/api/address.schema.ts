@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { isUnicast, normalAddress, writtenSubnet } from '../lib/address.rules.ts'
 import { parseEndpoint, parseHostOn } from '../lib/endpoint.ts'
+import { isUnicast, normalAddress, writtenSubnet } from '../lib/ip.ts'
 import { parseMac } from '../lib/mac.ts'
 
 /** Accepts the common notations and stores one of them. */

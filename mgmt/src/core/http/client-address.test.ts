@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { inNetworks } from '../lib/in-networks.ts'
+import { inNetworks } from '../lib/ip.ts'
 import { clientBehind } from './client-address.ts'
 
 const isTrusted = inNetworks(['192.0.2.0/28', '2001:db8:1::/64'])

@@ -4,7 +4,7 @@ import { connect as connectHttp2 } from 'node:http2'
 import { type AddressInfo, connect, type Socket } from 'node:net'
 import Fastify, { type FastifyInstance } from 'fastify'
 import { expect, it } from 'vitest'
-import { subnetOf } from '../lib/subnet.ts'
+import { subnetOf } from '../lib/ip.ts'
 import { limitConnections, limitRequests, markAuthenticated } from './limits.ts'
 
 const portOf = (server: { address(): AddressInfo | string | null }) => (server.address() as AddressInfo).port

@@ -1,6 +1,6 @@
 import type { Server, Socket } from 'node:net'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { subnetOf } from '../lib/subnet.ts'
+import { subnetOf } from '../lib/ip.ts'
 import { clientBehind, NO_PROXIES } from './client-address.ts'
 
 export const BODY_LIMIT = 1024 * 1024

@@ -1,4 +1,4 @@
-import { contains, formatAddress, isAddress, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { contains, formatAddress, isAddress, parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import { CLOUD_INIT_LIMITS } from '../../model/guest/cloud-init.rules.ts'
 import { rawFormatOf } from '../../model/guest/raw-user-data.rules.ts'
 import type { VmNic } from '../../model/vms/device-config.schema.ts'

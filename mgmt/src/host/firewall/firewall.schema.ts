@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { ConfirmWithin } from '../../core/api/common.schema.ts'
-import { withPrefixLength } from '../../core/lib/ipv4.ts'
+import { withPrefixLength } from '../../core/lib/ip.ts'
 
 const MAX_SOURCES = 32
 const Source = z

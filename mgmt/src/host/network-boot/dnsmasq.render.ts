@@ -1,4 +1,4 @@
-import { formatAddress, netmask, parseSubnet } from '../../core/lib/ipv4.ts'
+import { formatAddress, netmask, parseSubnet } from '../../core/lib/ip.ts'
 import type { PxeConfig } from './pxe.schema.ts'
 
 /** Settings of the DHCP and TFTP server for network boot. */

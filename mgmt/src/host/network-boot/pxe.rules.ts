@@ -1,4 +1,4 @@
-import { parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import { isUnicast, parseMac } from '../../core/lib/mac.ts'
 import type { MachineFacts, PxeConfig } from './pxe.schema.ts'
 

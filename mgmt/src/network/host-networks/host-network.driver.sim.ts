@@ -1,5 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { contains, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { contains, parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import type { HostNetworkDriver } from './host-network.driver.ts'
 import { STANDARD_MTU } from './host-network.rules.ts'
 import type { Layout } from './layout.plan.ts'

@@ -1,4 +1,4 @@
-import { contains, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { contains, parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import type { HostNetwork, HostNetworkConfig, HostNetworkPurpose, Uplink } from './host-network.schema.ts'
 
 /** Questions about a configuration of uplinks and host networks. Pure. */

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { ConfirmWithin, Id, Name } from '../../core/api/common.schema.ts'
-import { formatSubnet, isAddress, isSubnet, parseSubnet, withPrefixLength } from '../../core/lib/ipv4.ts'
+import { formatSubnet, isAddress, isSubnet, parseSubnet, withPrefixLength } from '../../core/lib/ip.ts'
 
 const Ipv4 = z.ipv4('enter an IPv4 address')
 const Mtu = z.number().int().min(1280, 'the minimum is 1280').max(9216, 'the maximum is 9216')

@@ -1,5 +1,5 @@
 import { pathOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
-import { formatAddress, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { formatAddress, parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import { tryParseStored } from '../../core/lib/parse-stored.ts'
 import { uplinkBridgeOf } from './devices.rules.ts'
 import { hostNetworkRecord } from './host-network.kind.ts'

@@ -1,4 +1,4 @@
-import { overlap, parseSubnet } from '../../core/lib/ipv4.ts'
+import { overlap, parseSubnet } from '../../core/lib/ip.ts'
 import { bondOf, portMacOf, portOf, uplinkBridgeOf } from './devices.rules.ts'
 import { addressOf, destinationsOf, interfacesOf, isSameName, STANDARD_MTU } from './host-network.rules.ts'
 import type {

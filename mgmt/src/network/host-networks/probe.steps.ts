@@ -1,4 +1,4 @@
-import { parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import { portOf } from './devices.rules.ts'
 import type { HostNetworkDriver } from './host-network.driver.ts'
 import { addressOf, routeTo } from './host-network.rules.ts'

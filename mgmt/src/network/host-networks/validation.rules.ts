@@ -1,4 +1,4 @@
-import { contains, overlap, parseAddress, parseSubnet, type Subnet } from '../../core/lib/ipv4.ts'
+import { contains, overlap, parseAddress, parseSubnet, type Subnet } from '../../core/lib/ip.ts'
 import type { NetworkConfig } from '../network.schema.ts'
 import { portOf, uplinkBridgeOf } from './devices.rules.ts'
 import { interfacesOf, isSameName, named, routedSubnetsOf, STANDARD_MTU } from './host-network.rules.ts'

@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { type InProject, isSameProject } from '../../core/api/project-id.ts'
-import { isInCidr, overlaps } from '../../core/lib/address.rules.ts'
+import { isInCidr, overlaps } from '../../core/lib/ip.ts'
 import { gatewayOf } from '../nat.rules.ts'
 import { type AddressPlan, foreignOwners, routerOfNetwork } from './foreign.rules.ts'
 import { dhcpServer6Of, gateway6Of } from './ipv6/ipv6.rules.ts'

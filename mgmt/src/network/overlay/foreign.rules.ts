@@ -1,4 +1,4 @@
-import { isInCidr, overlaps } from '../../core/lib/address.rules.ts'
+import { isInCidr, overlaps } from '../../core/lib/ip.ts'
 import { HAIRPIN_ADDRESS, TRANSIT } from '../routers/devices.rules.ts'
 import type { RouterConfig } from '../routers/router.schema.ts'
 import type { VpnConfig } from '../routers/vpn/vpn.schema.ts'

@@ -1,5 +1,5 @@
 import { type InProject, inProjectOf } from '../../core/api/project-id.ts'
-import { formatAddress, isAddress, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { formatAddress, isAddress, parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import { type Addressing, gatewayOf } from '../nat.rules.ts'
 
 /** Names and numbers of overlay networks, which every host derives without coordination. Pure. */

@@ -1,5 +1,5 @@
 import type { InProject } from '../../core/api/project-id.ts'
-import { reverseNameOf } from '../../core/lib/address.rules.ts'
+import { reverseNameOf } from '../../core/lib/ip.ts'
 import { ovnDhcpOptions } from '../dhcp/options.render.ts'
 import { gatewayOf, type OverlayConfig } from '../nat.rules.ts'
 import { bridgeMac } from '../network.rules.ts'

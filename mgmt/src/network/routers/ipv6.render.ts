@@ -1,4 +1,4 @@
-import { overlaps } from '../../core/lib/address.rules.ts'
+import { overlaps } from '../../core/lib/ip.ts'
 import { ADVERTISEMENT_SECONDS } from '../overlay/ipv6/dhcp6.render.ts'
 import {
   address6At,

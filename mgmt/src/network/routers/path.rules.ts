@@ -1,4 +1,4 @@
-import { isInCidr, versionOf } from '../../core/lib/address.rules.ts'
+import { isInCidr, versionOf } from '../../core/lib/ip.ts'
 import { subnets6Of } from '../overlay/ipv6/ipv6.rules.ts'
 import type { NetworkTraceStep } from '../security/trace.schema.ts'
 import type { Packet } from '../security/verdict.rules.ts'

@@ -1,4 +1,4 @@
-import { isInCidr, overlaps } from '../../core/lib/address.rules.ts'
+import { isInCidr, overlaps } from '../../core/lib/ip.ts'
 import { gatewayOf } from '../nat.rules.ts'
 import { bridgeMac } from '../network.rules.ts'
 import { addressAt, gatewayNumberOf, tunnelKeyOf } from '../overlay/overlay.rules.ts'

@@ -1,7 +1,17 @@
 import { z } from 'zod'
 import { Description, Id, Name, Timestamp } from '../../core/api/common.schema.ts'
-import { isUnicast, normalAddress, normalCidr, versionOf, writtenSubnet } from '../../core/lib/address.rules.ts'
-import { formatSubnet, isAddress, isSubnet, parseSubnet, withPrefixLength } from '../../core/lib/ipv4.ts'
+import {
+  formatSubnet,
+  isAddress,
+  isSubnet,
+  isUnicast,
+  normalAddress,
+  normalCidr,
+  parseSubnet,
+  versionOf,
+  withPrefixLength,
+  writtenSubnet,
+} from '../../core/lib/ip.ts'
 import { TagsInput } from '../../model/vms/vm.schema.ts'
 import { isRoutable6, withoutLength } from '../overlay/ipv6/ipv6.rules.ts'
 import { MAX_PORT } from '../security/ports.rules.ts'

@@ -1,5 +1,4 @@
-import { isInCidr, overlaps } from '../../core/lib/address.rules.ts'
-import { parseSubnet } from '../../core/lib/ipv4.ts'
+import { isInCidr, overlaps, parseSubnet } from '../../core/lib/ip.ts'
 import type { Addressing } from '../nat.rules.ts'
 import { bridgeOfUplink } from '../network.rules.ts'
 import type { NetworkConfig } from '../network.schema.ts'

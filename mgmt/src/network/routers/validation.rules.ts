@@ -1,6 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { isInCidr, normalCidr } from '../../core/lib/address.rules.ts'
-import { formatSubnet, overlap, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { formatSubnet, isInCidr, normalCidr, overlap, parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import { gatewayOf } from '../nat.rules.ts'
 import type { NetworkConfig } from '../network.schema.ts'
 import { LINK_LOCAL, subnets6Of, withoutLength } from '../overlay/ipv6/ipv6.rules.ts'

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
-import { normalAddress } from '../../core/lib/address.rules.ts'
+import { normalAddress } from '../../core/lib/ip.ts'
 import { MAX_PORT } from './ports.rules.ts'
 
 const Address = z.string().refine(text => normalAddress(text) === text)

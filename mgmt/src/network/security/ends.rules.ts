@@ -1,5 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { isInCidr, versionOf } from '../../core/lib/address.rules.ts'
+import { isInCidr, versionOf } from '../../core/lib/ip.ts'
 import type { NetworkConfig } from '../network.schema.ts'
 import { virtualAddressIn } from '../overlay/virtual/virtual.rules.ts'
 import type { PlannedRouter } from '../routers/routing.plan.ts'

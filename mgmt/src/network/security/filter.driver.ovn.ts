@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { normalAddress } from '../../core/lib/address.rules.ts'
+import { normalAddress } from '../../core/lib/ip.ts'
 import { interfaceNames } from '../../system/network/ip.ts'
 import * as ovs from '../../system/network/ovs.ts'
 import { BALANCED, trackedConnections } from '../../system/network/ovs-conntrack.ts'

@@ -1,4 +1,4 @@
-import { numberOf, versionOf } from '../../core/lib/address.rules.ts'
+import { numberOf, versionOf } from '../../core/lib/ip.ts'
 import type { OpenConnection } from './connection.schema.ts'
 
 /** Empty packets from which connection tracking picks up a connection. Pure. */

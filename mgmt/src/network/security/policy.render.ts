@@ -1,4 +1,4 @@
-import { type IpVersion, versionOf } from '../../core/lib/address.rules.ts'
+import { type IpVersion, versionOf } from '../../core/lib/ip.ts'
 import type { Row } from '../overlay/ovsdb.plan.ts'
 import { aclName } from './acl.rules.ts'
 import type { Policy, PolicyGroup, Segment } from './policy.rules.ts'

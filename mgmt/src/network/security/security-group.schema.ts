@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Description, Id, listOf, Name, shownProject, Timestamp } from '../../core/api/common.schema.ts'
 import { open, refersTo } from '../../core/api/field-marks.ts'
-import { normalCidr } from '../../core/lib/address.rules.ts'
+import { normalCidr } from '../../core/lib/ip.ts'
 import { TagsInput } from '../../model/vms/vm.schema.ts'
 import { RULE_PRIORITY } from './precedence.rules.ts'
 import { normalProtocol, PROTOCOL_HINT } from './protocols.rules.ts'

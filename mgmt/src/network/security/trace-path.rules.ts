@@ -1,4 +1,4 @@
-import { isInCidr, versionOf } from '../../core/lib/address.rules.ts'
+import { isInCidr, versionOf } from '../../core/lib/ip.ts'
 import { gatewayOf, natOf, STORAGE_PORTS, servesDns, subnet6Of } from '../nat.rules.ts'
 import { gateway6Of } from '../overlay/ipv6/ipv6.rules.ts'
 import { departureOf, entryOf, type Hop, LINK_LOCAL4 } from '../routers/path.rules.ts'

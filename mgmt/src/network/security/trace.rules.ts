@@ -1,4 +1,4 @@
-import { versionOf } from '../../core/lib/address.rules.ts'
+import { versionOf } from '../../core/lib/ip.ts'
 import { type Arrival, arrivalsAt, type Hop } from '../routers/path.rules.ts'
 import type { NetworkAdapter } from './adapter.schema.ts'
 import { type End, endAt, endsOf, hasAddress, invalid, isStandby, type Scene, step } from './ends.rules.ts'

@@ -1,4 +1,4 @@
-import { isInCidr } from '../../core/lib/address.rules.ts'
+import { isInCidr } from '../../core/lib/ip.ts'
 import type { NetworkAdapter } from './adapter.schema.ts'
 import { decidingOf, type Group } from './membership.rules.ts'
 import { rangesOf } from './ports.rules.ts'

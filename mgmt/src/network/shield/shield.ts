@@ -1,5 +1,5 @@
 import type { Core } from '../../core/api/ports.ts'
-import { isAddress } from '../../core/lib/ipv4.ts'
+import { isAddress } from '../../core/lib/ip.ts'
 import type { NetworkDriver } from '../network.driver.ts'
 import type { Infrastructure } from './shield.render.ts'
 import { infrastructureRecords } from './shield.store.ts'

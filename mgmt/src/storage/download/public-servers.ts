@@ -1,8 +1,8 @@
 import { lookup as systemLookup } from 'node:dns'
 import { isIP } from 'node:net'
 import { ApiError } from '../../core/api/errors.ts'
+import { isPublicAddress } from '../../core/lib/ip.ts'
 import type { WebGet } from '../../core/web/web-get.ts'
-import { isLocalName, isPublicAddress } from './address.rules.ts'
 import { filteredLookup, type ListLookup } from './filtered-lookup.ts'
 
 /** A host behind a proxy often has no DNS server that knows public names, or none that responds. */
@@ -44,3 +44,9 @@ export function publicServersOnly(lookup: ListLookup = systemLookup): NonNullabl
     return undefined
   }
 }
+
+/** Names that no public DNS server knows: those without a domain, and domains that are reserved or customary for private use. */
+const isLocalName = (name: string): boolean =>
+  /^[^.]*$|\.(localhost|localdomain|local|internal|intranet|private|corp|home|lan|home\.arpa)$/i.test(
+    name.replace(/\.$/, ''),
+  )

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { isPublicAddress } from './address.rules.ts'
+import { isPublicAddress } from '../../core/lib/ip.ts'
 import { checksumFor, parseChecksum } from './checksum.rules.ts'
 import { filteredLookup } from './filtered-lookup.ts'
 

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { NameServer4 } from '../../core/api/address.schema.ts'
 import { Id } from '../../core/api/common.schema.ts'
-import { contains, isAddress, isSubnet, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { contains, isAddress, isSubnet, parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import { CLOUD_INIT_LIMITS } from '../../model/guest/cloud-init.rules.ts'
 import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import { SnapshotSchedule } from '../../model/schedules/schedule.schema.ts'

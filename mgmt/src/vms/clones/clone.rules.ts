@@ -1,5 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { contains, formatAddress, isSubnet, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { contains, formatAddress, isSubnet, parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import type { VmClone } from '../../model/vms/vm.schema.ts'
 import type { AdapterNetwork as Network } from '../cloud-init/networks.rules.ts'
 

@@ -1,4 +1,4 @@
-import { contains, isAddress, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { contains, isAddress, parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import type { StoredCloudInit } from '../../model/guest/cloud-init.schema.ts'
 import { rawFormatOf } from '../../model/guest/raw-user-data.rules.ts'
 import { sshKeysOf } from '../../model/guest/ssh-key.rules.ts'

@@ -1,5 +1,5 @@
 import type { HostNetwork, HostNetworkConfig, HostNetworkRoute, Uplink } from '../../../../mgmt/api-types.ts'
-import { formatAddress, isAddress, parseAddress } from '../../../../mgmt/src/core/lib/ipv4.ts'
+import { formatAddress, isAddress, parseAddress } from '../../../../mgmt/src/core/lib/ip.ts'
 import { isSameName } from '../../../../mgmt/src/network/host-networks/host-network.rules.ts'
 import { fieldErrors } from '../../api/errors.ts'
 import { nameProblem } from '../names.ts'

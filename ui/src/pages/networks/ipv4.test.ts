@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseSubnet } from '../../../../mgmt/src/core/lib/ipv4.ts'
+import { parseSubnet } from '../../../../mgmt/src/core/lib/ip.ts'
 import { defaultRange, freeSubnet } from './ipv4.ts'
 
 it.each([

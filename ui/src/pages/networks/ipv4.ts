@@ -1,4 +1,4 @@
-import { formatAddress, overlap, parseSubnet, type Subnet } from '../../../../mgmt/src/core/lib/ipv4.ts'
+import { formatAddress, overlap, parseSubnet, type Subnet } from '../../../../mgmt/src/core/lib/ip.ts'
 
 /**
  * A DHCP range that leaves room for static addresses: in large subnets from .100 of a /24, in small ones everything but

@@ -8,7 +8,7 @@ import {
   isSubnet,
   parseSubnet,
   withPrefixLength,
-} from '../../../../mgmt/src/core/lib/ipv4.ts'
+} from '../../../../mgmt/src/core/lib/ip.ts'
 import { configProblem, subnet6Of, type UsedSubnet } from '../../../../mgmt/src/network/nat.rules.ts'
 import { normalSubnet6 } from '../../../../mgmt/src/network/overlay/ipv6/ipv6.rules.ts'
 import { ETHERNET_MTU, MTU_RANGE } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'

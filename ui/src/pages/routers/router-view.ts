@@ -1,5 +1,5 @@
 import type { Router } from '../../../../mgmt/api-types.ts'
-import { formatSubnet, parseSubnet } from '../../../../mgmt/src/core/lib/ipv4.ts'
+import { formatSubnet, parseSubnet } from '../../../../mgmt/src/core/lib/ip.ts'
 import { type PortRange, rangeText } from '../../../../mgmt/src/network/routers/translations/ranges.rules.ts'
 import { STATUS_VIEWS } from '../networks/network-view.ts'
 

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { SecurityGroup, SecurityRule } from '../../../../mgmt/api-types.ts'
-import { cidrsOf } from '../../../../mgmt/src/core/lib/address.rules.ts'
+import { cidrsOf } from '../../../../mgmt/src/core/lib/ip.ts'
 import { parsePorts } from '../../../../mgmt/src/network/security/ports.rules.ts'
 import { RULE_PRIORITY } from '../../../../mgmt/src/network/security/precedence.rules.ts'
 import { hasPorts, normalProtocol } from '../../../../mgmt/src/network/security/protocols.rules.ts'

@@ -1,4 +1,4 @@
-import { parseSubnet } from '../../../core/lib/ipv4.ts'
+import { parseSubnet } from '../../../core/lib/ip.ts'
 import type { OverlayConfig } from '../../nat.rules.ts'
 import { bridgeMac } from '../../network.rules.ts'
 import { mtuOf } from '../mtu.rules.ts'

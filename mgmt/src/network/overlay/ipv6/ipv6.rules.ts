@@ -1,4 +1,4 @@
-import { addressOf, isInCidr, normalCidr, numberOf } from '../../../core/lib/address.rules.ts'
+import { addressOf, isInCidr, normalCidr, numberOf } from '../../../core/lib/ip.ts'
 
 /** IPv6 addresses in overlay networks, which every host derives without coordination (ADR 89). Pure. */
 

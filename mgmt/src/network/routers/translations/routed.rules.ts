@@ -1,4 +1,4 @@
-import { overlaps } from '../../../core/lib/address.rules.ts'
+import { overlaps } from '../../../core/lib/ip.ts'
 import { endpointsOf, type PlannedRouter } from '../routing.plan.ts'
 
 /** Uplinks without NAT. Pure. */

@@ -1,4 +1,4 @@
-import { parseSubnet } from '../../../core/lib/ipv4.ts'
+import { parseSubnet } from '../../../core/lib/ip.ts'
 import { gatewayOf } from '../../nat.rules.ts'
 import { addressAt } from '../../overlay/overlay.rules.ts'
 import type { Row } from '../../overlay/ovsdb.plan.ts'

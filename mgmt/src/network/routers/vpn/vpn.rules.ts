@@ -1,5 +1,4 @@
-import { isInCidr } from '../../../core/lib/address.rules.ts'
-import { isAddress, isPrivate, PRIVATE, parseSubnet } from '../../../core/lib/ipv4.ts'
+import { isAddress, isInCidr, isPrivate, PRIVATE, parseSubnet } from '../../../core/lib/ip.ts'
 import { gatewayOf } from '../../nat.rules.ts'
 import { addressAt, freeNumber, numberAt } from '../../overlay/overlay.rules.ts'
 import type { RouterConfig } from '../router.schema.ts'

@@ -1,7 +1,6 @@
 import { z } from 'zod'
 import { Description, Id, Name, Timestamp } from '../../../core/api/common.schema.ts'
-import { isUnicast } from '../../../core/lib/address.rules.ts'
-import { isAddress } from '../../../core/lib/ipv4.ts'
+import { isAddress, isUnicast } from '../../../core/lib/ip.ts'
 import { FloatingIp, PortForward, Router, StaticRoute } from '../router.schema.ts'
 import { DEFAULT_PORT, withPort } from './profile.rules.ts'
 
