@@ -209,6 +209,7 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
       setHostName: name => features.hosts.service.setHostName(name),
       setupCode: setup.code,
       setupDone,
+      proxies: features.proxy.service,
       isSelfSigned: () => features.certificate.store.describe().selfSigned,
       permissionsOf: name => access.permissionsOf(name),
       revokeGrants: name => access.revokeGrants(name),

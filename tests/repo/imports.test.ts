@@ -125,7 +125,8 @@ describe('layers', () => {
 
   it('system/ uses Node, its own files, zod to parse the output of tools, and helpers that need only Node', () => {
     someOf(files.filter(isIn('system')), 'files in system/')
-    const isHelper = (path: string) => /\/core\/lib\/(cached|in-turn|read-line|retry|succeeds)\.ts$/.test(path)
+    const isHelper = (path: string) =>
+      /\/core\/lib\/(cached|in-turn|read-line|read-up-to|retry|succeeds)\.ts$/.test(path)
     const allowed = (to: string) => to.startsWith('node:') || to === 'zod' || isIn('system')(to) || isHelper(to)
     expect(broken(({ from, to }) => isIn('system')(from) && !allowed(to))).toEqual([])
     expect(broken(({ from, to }) => isHelper(from) && !to.startsWith('node:'))).toEqual([])

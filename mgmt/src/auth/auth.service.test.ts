@@ -8,6 +8,7 @@ import type { SqlDatabase } from '../core/store/database.ts'
 import { openHostDatabase } from '../core/store/host-database.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import type { Store } from '../core/store/store.ts'
+import { NO_PROXY } from '../core/web/proxy.port.ts'
 import { createWorkers } from '../core/workers/runner.ts'
 import { recordKey } from '../testing/keys.ts'
 import { cookieOf } from './authenticate.ts'
@@ -50,6 +51,7 @@ const host = (db: SqlDatabase, signal: AbortSignal) =>
     version: '1.0.0',
     hostName: () => 'alpha',
     setHostName: async () => {},
+    proxies: NO_PROXY,
     isSelfSigned: () => true,
     setupCode: () => undefined,
     revokeGrants: async () => {},

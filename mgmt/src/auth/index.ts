@@ -1,6 +1,7 @@
 import type { Routes } from '../core/api/http.ts'
 import type { Core } from '../core/api/ports.ts'
 import type { SqlDatabase } from '../core/store/database.ts'
+import type { ProxyPort } from '../core/web/proxy.port.ts'
 import { accountStore } from './account.ts'
 import { type AuthPorts, createAuthService } from './auth.service.ts'
 import { createDirectory } from './directory.ts'
@@ -52,6 +53,7 @@ interface Context extends Omit<AuthPorts, 'providers'> {
   core: Pick<Core, 'store' | 'workers' | 'events' | 'parsers' | 'log' | 'hostId'>
   hostDb: SqlDatabase
   throttle: Throttle
+  proxies: ProxyPort
   /** Asks about the certificate of this host. */
   isSelfSigned(): boolean
   /** Deletes the grants and memberships of a user. */
@@ -61,7 +63,16 @@ interface Context extends Omit<AuthPorts, 'providers'> {
 }
 
 /** Users, tokens and all ways to log in, connected. */
-export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, isSelfSigned, ...ports }: Context) {
+export async function openAuth({
+  core,
+  hostDb,
+  throttle,
+  signal,
+  revokeGrants,
+  isSelfSigned,
+  proxies,
+  ...ports
+}: Context) {
   const { store, events, log } = core
   const [accounts, known, tokens] = [accountStore(store), userStore(store), tokenStore(store, hostDb)]
   const [factors, policy] = [factorsStore(store), policyStore(store)]
@@ -76,7 +87,7 @@ export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, i
     isOn: () => security.current().refuseCommonPasswords,
     hostName: ports.hostName,
   })
-  const sso = createSsoService(providers['single-sign-on'], known, createOpenIdClient(), createThrottle())
+  const sso = createSsoService(providers['single-sign-on'], known, createOpenIdClient(proxies), createThrottle())
   const saml = createSamlService(providers.saml, known, core, {
     downloadMetadata,
     refusesWeakSignatures: () => security.current().refuseWeakSamlSignatures,

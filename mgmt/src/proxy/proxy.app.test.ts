@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { OidcProvider } from '../../../tests/lib/oidc-provider.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import { type TestApp, testApp } from '../testing/app.ts'
 import { clusterCertificates } from '../testing/cluster-ca.ts'
@@ -121,3 +122,22 @@ it.each([{ url: 'socks5://127.0.0.1:1080' }, { url: 'http://127.0.0.1/proxy.pac'
   '%j is refused',
   async body => expect((await put('proxy', body)).statusCode).toBe(400),
 )
+
+it('an OpenID Connect provider is reached through the proxy, unless it is an exception', async () => {
+  const provider = await OidcProvider.start('127.0.0.1')
+  await using _ = { [Symbol.asyncDispose]: () => provider.stop() }
+  await using open = await tinyproxy(PASSWORD)
+  const { issuer, clientId, clientSecret } = provider
+  const groups = [{ group: 'admins', role: 'administrator' }]
+  const save = () =>
+    put('single-sign-on', { enabled: true, name: 'Company', issuer, ca: provider.ca, clientId, clientSecret, groups })
+
+  await useProxy({ url: open.url, password: 'wrong' })
+  expect((await save()).json().message).toMatch(/rejects the user name or password.*add 127.0.0.1 to its exceptions/)
+  await useProxy({ url: open.url, password: 'wrong', exceptions: ['127.0.0.1'] })
+  expect((await save()).statusCode).toBe(200)
+  expect(await open.requests()).toHaveLength(1)
+  await useProxy({ url: open.url })
+  expect((await save()).statusCode).toBe(200)
+  expect((await open.requests()).slice(1)).toContain(`CONNECT ${new URL(issuer).host}`)
+})

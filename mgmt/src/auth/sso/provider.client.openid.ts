@@ -12,6 +12,7 @@ import {
   None,
 } from 'openid-client'
 import { ApiError } from '../../core/api/errors.ts'
+import type { ProxyPort } from '../../core/web/proxy.port.ts'
 import type { Identity } from './claims.rules.ts'
 import type { LoginSecrets, Provider, ProviderClient } from './provider.client.ts'
 import {
@@ -43,10 +44,11 @@ function authentication(secret: string | null, method: SecretMethod): ClientAuth
 async function discover(
   { issuer, clientId, clientSecret, ca }: Provider,
   method: SecretMethod,
+  proxies: ProxyPort,
 ): Promise<Configuration> {
   const at = async (url: string) =>
     await discovery(new URL(url), clientId, undefined, authentication(clientSecret, method), {
-      [customFetch]: createFetch(ca),
+      [customFetch]: createFetch(ca, proxies),
       execute: [enableNonRepudiationChecks],
     })
   const configuration = await at(issuer)
@@ -77,7 +79,7 @@ async function userInfoOf(
 }
 
 /** Uses the provider over HTTPS, with `openid-client`. */
-export function createOpenIdClient(now: () => number = () => performance.now()): ProviderClient {
+export function createOpenIdClient(proxies: ProxyPort, now: () => number = () => performance.now()): ProviderClient {
   let known: { key: string; until: number; configurations: Map<SecretMethod, Promise<Configuration>> } | undefined
   /** The method that a provider has accepted last. */
   let accepted: { key: string; method: SecretMethod } | undefined
@@ -88,7 +90,7 @@ export function createOpenIdClient(now: () => number = () => performance.now()):
     const key = keyOf(provider)
     if (known?.key !== key || known.until < now()) known = { key, until: now() + KEEP_MS, configurations: new Map() }
     const { configurations } = known
-    const configuration = configurations.get(method) ?? discover(provider, method)
+    const configuration = configurations.get(method) ?? discover(provider, method, proxies)
     configurations.set(method, configuration)
     try {
       return await configuration

@@ -1,4 +1,4 @@
-import type { HttpProxy } from '../../system/network/http-get.ts'
+import type { HttpProxy } from '../../system/network/http-client.ts'
 
 export interface ProxyPort {
   /** The proxy through which this URL is downloaded; undefined for a direct connection. */

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import type { LookupFunction } from 'node:net'
 import { explainConnection } from '../../system/network/connection-error.ts'
-import { hostOf, httpGet, ProxyError, portOf } from '../../system/network/http-get.ts'
+import { hostOf, httpRequest, ProxyError, portOf } from '../../system/network/http-client.ts'
 import { ApiError } from '../api/errors.ts'
 import type { ProxyPort } from './proxy.port.ts'
 
@@ -47,7 +47,7 @@ async function ask(url: URL, { proxies, signal, headers, lookupFor }: WebGet): P
   const late = new AbortController()
   const timer = setTimeout(() => late.abort(), HEADERS_MS)
   try {
-    const response = await httpGet(url, {
+    const response = await httpRequest(url, {
       headers: { 'user-agent': 'LimiQuantix', 'accept-encoding': 'identity', ...headers },
       signal: AbortSignal.any([signal, late.signal]),
       proxy,

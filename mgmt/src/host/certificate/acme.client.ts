@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
+import type { ProxyPort } from '../../core/web/proxy.port.ts'
 import { type AccountRequest, useAccount } from './acme.account.ts'
 import { challengeUrl } from './acme.challenges.ts'
 import type { OrderHooks, OrderRequest } from './acme.driver.ts'
@@ -97,14 +98,14 @@ async function prove(
  */
 export async function orderCertificate(
   request: OrderRequest,
-  context: { key: AccountKey; csr: Buffer; external: AccountRequest['external'] },
+  context: { key: AccountKey; csr: Buffer; external: AccountRequest['external']; proxies: ProxyPort },
   hooks: OrderHooks,
 ): Promise<string> {
   const { signal } = hooks
-  const { key, csr, external } = context
+  const { key, csr, external, proxies } = context
   const total = request.names.length + 4
   hooks.step(0, total, `Contacting the CA at ${request.directory}`)
-  const session = await openSession(request.directory, key, createTransport(request.ca, signal))
+  const session = await openSession(request.directory, key, createTransport(request.ca, proxies, signal))
   await useAccount(session, key, { contact: request.contact, external })
   hooks.step(1, total, `Ordering a certificate for ${request.names.join(', ')}`)
   const identifiers = request.names.map(value => ({ type: 'dns', value }))

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import { pemBlocks } from '../../core/lib/pem.parse.ts'
+import type { ProxyPort } from '../../core/web/proxy.port.ts'
 import { makeDirectory, readText, remove, replaceFile } from '../../system/files/files.ts'
 import { certificateRequest } from '../../system/openssl.ts'
 import { orderCertificate } from './acme.client.ts'
@@ -17,7 +18,7 @@ const block = (pem: string, label: string): string => pemBlocks(pem).find(each =
 const derOf = (pem: string): Buffer => Buffer.from(pem.replace(/-----[^-]+-----/g, ''), 'base64')
 
 /** Real ACME servers. Account keys are files below the state directory (mode 0600). */
-export function createHttpAcmeDriver({ directory }: { directory: string }): AcmeDriver {
+export function createHttpAcmeDriver({ directory, proxies }: { directory: string; proxies: ProxyPort }): AcmeDriver {
   const externalFile = join(directory, 'external-account.json')
   /** A separate key for each server, so that none can link the accounts. */
   const accountFile = (url: string) =>
@@ -48,7 +49,7 @@ export function createHttpAcmeDriver({ directory }: { directory: string }): Acme
       const pem = await certificateRequest(request.names)
       const csr = derOf(block(pem, 'CERTIFICATE REQUEST'))
       const key = await readAccount(request.directory)
-      const certificate = await orderCertificate(request, { key, csr, external }, hooks)
+      const certificate = await orderCertificate(request, { key, csr, external, proxies }, hooks)
       return { certificate, key: block(pem, 'PRIVATE KEY') }
     },
     hasExternalKey: async kid => (await readExternal(kid)) !== undefined,

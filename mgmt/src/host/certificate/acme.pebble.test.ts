@@ -11,8 +11,10 @@ import { DnsServer } from '../../../../tests/lib/dns.ts'
 import { Pebble, type PebbleOptions } from '../../../../tests/lib/pebble.ts'
 import { createRedirectServer } from '../../core/http/redirect.ts'
 import type { WorkerSpec } from '../../core/workers/workers.ts'
+import { createProxyService } from '../../proxy/proxy.service.ts'
 import * as openssl from '../../system/openssl.ts'
 import { testCore } from '../../testing/core.ts'
+import { tinyproxy } from '../../testing/tinyproxy.ts'
 import { createChangeService } from '../changes/change.service.ts'
 import { createChallenges } from './acme.challenges.ts'
 import { createHttpAcmeDriver } from './acme.driver.http.ts'
@@ -36,6 +38,7 @@ const portOf = (server: HttpServer | TlsServer): number => {
 async function setUp(pebbleOptions: Partial<PebbleOptions> = {}) {
   const directory = await mkdtemp(join(tmpdir(), 'lqx-acme-'))
   const core = testCore()
+  const proxies = createProxyService(core)
   const store = certificateStore({
     directory: join(directory, 'tls'),
     signer: openssl,
@@ -80,7 +83,7 @@ async function setUp(pebbleOptions: Partial<PebbleOptions> = {}) {
   }
   const service = createAcmeService(
     { ...core, workers: { ...core.workers, group: () => ({ ...core.workers.group(), add }) } },
-    createHttpAcmeDriver({ directory: join(directory, 'acme') }),
+    createHttpAcmeDriver({ directory: join(directory, 'acme'), proxies }),
     { hostName: () => 'host', certificates, challenges },
     { now: () => new Date(Date.now() + clock.aheadMs) },
   )
@@ -97,6 +100,7 @@ async function setUp(pebbleOptions: Partial<PebbleOptions> = {}) {
   return {
     directory,
     core,
+    proxies,
     store,
     changes,
     certificates,
@@ -140,6 +144,30 @@ async function setUp(pebbleOptions: Partial<PebbleOptions> = {}) {
     },
   }
 }
+
+it('the CA is reached through the proxy, unless it is an exception', async () => {
+  const at = await setUp()
+  await using _ = { [Symbol.asyncDispose]: at.close }
+  await using proxy = await tinyproxy('secret')
+  const directory = at.pebble.directoryAt('127.0.0.1')
+  const useProxy = async (password: string, exceptions: string[] = []) =>
+    at.proxies.change(
+      { url: proxy.url, user: 'ada', password, exceptions, ca: null },
+      (await at.proxies.get()).revision,
+    )
+  await at.service.set({ ...at.settings, directory }, anyRevision)
+
+  await useProxy('wrong')
+  expect((await at.order()).error?.message).toMatch(
+    /rejects the user name or password.*add 127.0.0.1 to its exceptions/,
+  )
+  await useProxy('wrong', ['127.0.0.0/8'])
+  await at.orderAndKeep()
+  expect(await proxy.requests()).toHaveLength(1)
+  await useProxy('secret')
+  await at.orderAndKeep()
+  expect((await proxy.requests()).slice(1)).toContain(`CONNECT ${new URL(directory).host}`)
+})
 
 describe.each([undefined, { 'kid-7': KEY }])('a CA with external accounts %j', externalKeys => {
   let at: Awaited<ReturnType<typeof setUp>>

@@ -1,11 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { request } from 'node:https'
 import { ApiError } from '../../core/api/errors.ts'
-import { trusting } from '../../core/lib/certificates.ts'
-import { explainConnection } from '../../system/network/connection-error.ts'
+import { httpsCall } from '../../core/web/https-call.ts'
+import type { ProxyPort } from '../../core/web/proxy.port.ts'
 
 const RESPONSE_MS = 30_000
-const MAX_BYTES = 1024 * 1024
 
 export interface AcmeResponse {
   status: number
@@ -15,42 +13,20 @@ export interface AcmeResponse {
 
 export type Transport = (method: 'GET' | 'HEAD' | 'POST', url: string, body?: string) => Promise<AcmeResponse>
 
-function unreachable(url: string, reason: string, cause?: unknown): ApiError {
-  const text = `The CA cannot be reached at ${url}: ${reason} Check the URL, and the DNS servers and the network connection of this host.`
-  return new ApiError('unavailable', text, { cause })
-}
-
-/** Requests to an ACME server: only HTTPS, no redirects, responses of limited size. Rejects with `unavailable`. */
-export function createTransport(ca: string | null, signal: AbortSignal): Transport {
-  const trust = trusting(ca)
+/** Requests to an ACME server. Rejects with `unavailable`. */
+export function createTransport(ca: string | null, proxies: ProxyPort, signal: AbortSignal): Transport {
   return async (method, url, body) => {
-    const { protocol, hostname, port } = new URL(url)
-    if (protocol !== 'https:') throw unreachable(url, 'The CA returned a URL that does not use HTTPS.')
     const headers = {
       'user-agent': 'LimiQuantix',
       accept: 'application/json, application/pem-certificate-chain',
       ...(body === undefined ? {} : { 'content-type': 'application/jose+json' }),
     }
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(RESPONSE_MS)])
-    try {
-      return await new Promise<AcmeResponse>((resolve, reject) => {
-        const sent = request(url, { method, headers, signal: limit, minVersion: 'TLSv1.2', ...trust }, response => {
-          let text = ''
-          response.setEncoding('utf8')
-          response.on('data', chunk => {
-            text += chunk
-            if (text.length > MAX_BYTES) response.destroy(new Error('the response is too long.'))
-          })
-          response.on('error', reject)
-          response.on('end', () => resolve({ status: response.statusCode ?? 0, headers: response.headers, text }))
-        })
-        sent.on('error', reject)
-        sent.end(body)
-      })
-    } catch (error) {
+    const call = { method, headers, body, ca, proxies, signal, timeoutMs: RESPONSE_MS }
+    const response = await httpsCall(url, call).catch(({ message, cause }: Error) => {
       signal.throwIfAborted()
-      if (limit.aborted) throw unreachable(url, `No response within ${RESPONSE_MS / 1000} s.`, error)
-      throw unreachable(url, explainConnection(error, { server: hostname, port: Number(port || 443) }).message, error)
-    }
+      const text = `The CA cannot be reached at ${url}: ${message} Check the URL, and the DNS servers and the network connection of this host.`
+      throw new ApiError('unavailable', text, { cause })
+    })
+    return { status: response.status, headers: response.headers, text: response.body.toString() }
   }
 }

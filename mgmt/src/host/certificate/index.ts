@@ -21,7 +21,7 @@ interface CertificateFeature extends ConfirmedFeature<CertificateService> {
   challenges: Challenges
 }
 
-export function certificateFeature(context: FeatureContext, { changes }: Ports): CertificateFeature {
+export function certificateFeature(context: FeatureContext, { changes, proxy }: Ports): CertificateFeature {
   const { core, config, sim, hostName } = context
   const store = certificateStore({
     directory: join(config.stateDir, 'tls'),
@@ -34,7 +34,7 @@ export function certificateFeature(context: FeatureContext, { changes }: Ports):
   const challenges = createChallenges()
   const driver = sim
     ? createSimAcmeDriver({ stepMs: 200 })
-    : createHttpAcmeDriver({ directory: join(config.stateDir, 'acme') })
+    : createHttpAcmeDriver({ directory: join(config.stateDir, 'acme'), proxies: proxy })
   const acme = createAcmeService(core, driver, { hostName, certificates: service, challenges })
   return {
     service,

@@ -1,10 +1,11 @@
 import { createHmac } from 'node:crypto'
 import { type IncomingMessage, STATUS_CODES } from 'node:http'
 import { trusting } from '../../core/lib/certificates.ts'
+import { readUpTo } from '../../core/lib/read-up-to.ts'
 import type { ProxyPort } from '../../core/web/proxy.port.ts'
 import type { ChannelConfig } from '../../model/alerts/channel.schema.ts'
 import { explainConnection } from '../../system/network/connection-error.ts'
-import { hostOf, httpRequest, ProxyError, portOf } from '../../system/network/http-get.ts'
+import { hostOf, httpRequest, ProxyError, portOf } from '../../system/network/http-client.ts'
 import { ntfyTopic } from './channel.rules.ts'
 import {
   discordBody,
@@ -22,7 +23,7 @@ import {
 import { quoteReply, reasonIn } from './reply.rules.ts'
 import { BODY_FORMATS, parseHeaders, renderTemplate } from './webhook.rules.ts'
 
-const MAX_REPLY_CHARACTERS = 32_768
+const MAX_REPLY_BYTES = 32_768
 
 export interface SendOptions {
   proxies: ProxyPort
@@ -112,18 +113,8 @@ export async function request(what: Request, { ca }: ChannelConfig, options: Sen
 }
 
 /** The beginning of the body. It is empty if the connection breaks, because the status is still worth reporting. */
-export async function readReply(response: IncomingMessage): Promise<string> {
-  let text = ''
-  try {
-    for await (const chunk of response.setEncoding('utf8')) {
-      text += chunk
-      if (text.length > MAX_REPLY_CHARACTERS) break
-    }
-    return text
-  } catch {
-    return ''
-  }
-}
+export const readReply = (response: IncomingMessage): Promise<string> =>
+  readUpTo(response, MAX_REPLY_BYTES).then(String, () => '')
 
 export async function sendOverHttp(config: ChannelConfig & { url: string }, message: Message, options: SendOptions) {
   for (const each of requestsFor(config, config.url, message)) {

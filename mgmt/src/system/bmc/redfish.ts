@@ -3,6 +3,7 @@ import { request } from 'node:https'
 import type { TLSSocket } from 'node:tls'
 import { z } from 'zod'
 import { explainConnection } from '../network/connection-error.ts'
+import { readResponse } from '../network/http-client.ts'
 import { connectUnverified } from '../network/pinned-https.ts'
 import type { Identity, Login, Power, Session } from './session.ts'
 
@@ -66,15 +67,9 @@ export async function readFingerprint(endpoint: Endpoint, signal: AbortSignal): 
 
 /** Undefined for anything but JSON, such as an error page. */
 async function bodyOf(response: IncomingMessage): Promise<unknown> {
-  const chunks: Buffer[] = []
-  let length = 0
-  for await (const chunk of response) {
-    length += chunk.length
-    if (length > MAX_BYTES) throw new Error('the response is too long')
-    chunks.push(chunk)
-  }
+  const { body } = await readResponse(response, MAX_BYTES)
   try {
-    return JSON.parse(Buffer.concat(chunks).toString())
+    return JSON.parse(body.toString())
   } catch {
     return undefined
   }

@@ -1,70 +1,52 @@
+import { globalAgent as plainAgent } from 'node:http'
+import { Agent, globalAgent, type RequestOptions } from 'node:https'
+import type { Duplex } from 'node:stream'
+import { type ConnectionOptions, connect, createSecureContext, type SecureContext } from 'node:tls'
 import {
-  type ClientRequest,
-  type IncomingHttpHeaders,
-  type IncomingMessage,
-  type OutgoingHttpHeaders,
-  request as requestHttp,
-} from 'node:http'
-import { type RequestOptions, request as requestHttps } from 'node:https'
-import { pipeline } from 'node:stream/promises'
-import { type HttpProxy, refusal, toProxy, unreachable } from './http-get.ts'
-import { ProxyAgent } from './proxy-agent.ts'
+  type HttpProxy,
+  type HttpRequest,
+  type HttpResponse,
+  httpRequest,
+  readResponse,
+  tunnel,
+} from './http-client.ts'
 
-export interface HttpRequest {
-  method: string
-  path: string
-  headers: OutgoingHttpHeaders
-  body: AsyncIterable<Buffer>
-  /** The request fails when nothing is sent or received for this long. */
-  idleMs: number
-  maxResponseBytes: number
-  signal: AbortSignal
-}
+const CONNECT_MS = 15_000
 
-export interface HttpResponse {
-  status: number
-  headers: IncomingHttpHeaders
-  body: Buffer
-}
+/** Keeps TLS connections to one server open through a proxy. */
+class ProxyAgent extends Agent {
+  readonly #origin: URL
+  readonly #proxy: HttpProxy
+  readonly #secureContext: SecureContext
 
-export interface Route {
-  /** PEM; trusted instead of the public CAs. */
-  ca: string | undefined
-  proxy: HttpProxy | undefined
-}
-
-/** Sends requests to one server, on connections that are kept for the next. Follows no redirect. */
-export function httpExchanges(origin: URL, { ca, proxy }: Route): (request: HttpRequest) => Promise<HttpResponse> {
-  if (origin.protocol === 'https:') {
-    const route = proxy ? { agent: new ProxyAgent(origin, proxy, ca) } : ca && { ca, allowPartialTrustChain: true }
-    return request => exchange(options => requestHttps(origin, { ...options, ...(route || {}) }), request)
+  /** `ca` (PEM) is trusted for the server, instead of the CAs of the proxy. */
+  constructor(origin: URL, proxy: HttpProxy, ca: string | undefined) {
+    super({ keepAlive: true, timeout: 5_000 })
+    this.#origin = origin
+    this.#proxy = proxy
+    const trusted = ca ?? proxy.ca
+    this.#secureContext = createSecureContext(trusted ? { ca: trusted, allowPartialTrustChain: true } : {})
   }
-  if (proxy === undefined) return request => exchange(options => requestHttp(origin, options), request)
-  return async request => {
-    const named = { ...request, path: origin.origin + request.path }
-    const response = await exchange(options => toProxy(proxy, options), named).catch(error => {
-      throw unreachable(proxy, error)
-    })
-    if (response.status === 407) throw refusal(proxy, origin, response.status)
-    return response
+
+  override createConnection(options: RequestOptions, done?: (error: Error | null, socket: Duplex) => void): undefined {
+    const late = new AbortController()
+    const timer = setTimeout(() => late.abort(), CONNECT_MS)
+    const { host, servername } = options as ConnectionOptions
+    tunnel(this.#origin, this.#proxy, late.signal)
+      .then(socket => done?.(null, connect({ socket, host, servername, secureContext: this.#secureContext })))
+      .catch(error => done?.(error, undefined as never))
+      .finally(() => clearTimeout(timer))
   }
 }
 
-async function exchange(send: (options: RequestOptions) => ClientRequest, options: HttpRequest): Promise<HttpResponse> {
-  const { body, idleMs, maxResponseBytes, ...rest } = options
-  const request = send({ ...rest, timeout: idleMs })
-  request.on('timeout', () => request.destroy(new Error(`no response within ${idleMs / 1000} seconds`)))
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    pipeline(body, request.once('response', resolve).on('error', reject)).catch(reject)
-  })
-  const parts: Buffer[] = []
-  let length = 0
-  for await (const part of response) {
-    parts.push(part)
-    length += part.length
-    if (length > maxResponseBytes) throw new Error('the response is too large')
-  }
-  // A server may refuse a request before it has the body.
-  if (!request.writableEnded) request.destroy()
-  return { status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(parts) }
+type Exchange = (request: HttpRequest & { maxResponseBytes: number }) => Promise<HttpResponse>
+
+/** Sends requests to one server, on connections that are kept for the next. `ca` (PEM) replaces the public CAs. */
+export function httpExchanges(
+  origin: URL,
+  { ca, proxy }: { ca: string | undefined; proxy: HttpProxy | undefined },
+): Exchange {
+  const agent = origin.protocol === 'http:' ? plainAgent : proxy ? new ProxyAgent(origin, proxy, ca) : globalAgent
+  return async request =>
+    await readResponse(await httpRequest(origin, { ...request, ca, proxy, via: { agent } }), request.maxResponseBytes)
 }

@@ -1,6 +1,6 @@
-import type { IncomingMessage } from 'node:http'
-import { request } from 'node:https'
+import { isIPv6 } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
+import { httpRequest, readResponse } from './http-client.ts'
 
 const CONNECT_MS = 10_000
 const MAX_BYTES = 64 * 1024 * 1024
@@ -40,17 +40,6 @@ export const connectUnverified = (host: string, port: number, signal: AbortSigna
     socket.once('error', reject)
   })
 
-async function jsonOf(response: IncomingMessage): Promise<unknown> {
-  const pieces: Buffer[] = []
-  let length = 0
-  for await (const piece of response) {
-    length += piece.length
-    if (length > MAX_BYTES) throw new Error('the response is too long')
-    pieces.push(piece)
-  }
-  return JSON.parse(Buffer.concat(pieces).toString() || 'null')
-}
-
 /** Posts JSON to a host whose certificate is known by its fingerprint. Rejects when there is no response. */
 export async function postPinned(options: PinnedRequest): Promise<{ status: number; body: unknown }> {
   const { host, port, path, fingerprint, timeoutMs = 30_000 } = options
@@ -59,17 +48,18 @@ export async function postPinned(options: PinnedRequest): Promise<{ status: numb
   try {
     const found = socket.getPeerCertificate().fingerprint256
     if (fingerprint !== undefined && found !== fingerprint) throw new Error('another host responds at this address')
-    const payload = Buffer.from(JSON.stringify(options.body(found)))
-    const headers = { 'content-type': 'application/json', 'content-length': payload.length }
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const sent = request(
-        { host, port, path, method: 'POST', headers, signal: limit, createConnection: () => socket },
-        resolve,
-      )
-      sent.once('error', reject)
-      sent.end(payload)
-    })
-    return { status: response.statusCode ?? 0, body: await jsonOf(response) }
+    const response = await httpRequest(
+      new URL(`https://${isIPv6(host) ? `[${host.replace(/%.*/, '')}]` : host}:${port}`),
+      {
+        path,
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(options.body(found)),
+        signal: limit,
+        via: { createConnection: () => socket },
+      },
+    )
+    const { status, body } = await readResponse(response, MAX_BYTES)
+    return { status, body: JSON.parse(body.toString() || 'null') }
   } finally {
     socket.destroy()
   }

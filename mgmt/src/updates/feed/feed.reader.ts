@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
+import { readUpTo } from '../../core/lib/read-up-to.ts'
 import { readText, replaceFile } from '../../system/files/files.ts'
 import type { UpdatePort } from '../host/update.port.ts'
 import { readFeed } from './feed.format.ts'
@@ -22,16 +23,7 @@ export interface Reading {
 }
 
 /** Stops at the limit: what is longer is no feed, and fails its verification. */
-async function textOf(stream: Readable): Promise<string> {
-  const chunks: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of stream as AsyncIterable<Buffer>) {
-    chunks.push(chunk)
-    bytes += chunk.length
-    if (bytes > MAX_FEED_BYTES) break
-  }
-  return Buffer.concat(chunks).toString('utf8')
-}
+const textOf = async (stream: Readable): Promise<string> => String(await readUpTo(stream, MAX_FEED_BYTES))
 
 /**
  * Downloads the feed, and keeps the newest one in `path` with its signature. It is verified again after a restart, so a

@@ -3,6 +3,7 @@ import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import { Agent, request } from 'node:https'
 import type { TLSSocket } from 'node:tls'
 import { parseEndpoint } from '../../core/lib/endpoint.ts'
+import { readUpTo } from '../../core/lib/read-up-to.ts'
 import { withIdleTimeout } from '../../system/idle-timeout.ts'
 import { connectUnverified } from '../../system/network/pinned-https.ts'
 import { SourceError } from '../sources/source.errors.ts'
@@ -176,12 +177,7 @@ export function createSender(): Send {
 }
 
 export async function readBody({ body }: HttpResponse, maxBytes: number): Promise<Buffer> {
-  const chunks: Buffer[] = []
-  let length = 0
-  for await (const chunk of body) {
-    length += chunk.length
-    if (length > maxBytes) throw new SourceError('malformed', 'The server has sent more data than expected.')
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks)
+  const bytes = await readUpTo(body, maxBytes)
+  if (bytes.length > maxBytes) throw new SourceError('malformed', 'The server has sent more data than expected.')
+  return bytes
 }

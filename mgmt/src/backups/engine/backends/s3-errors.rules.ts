@@ -1,4 +1,4 @@
-import type { HttpResponse } from '../../../system/network/http-exchange.ts'
+import type { HttpResponse } from '../../../system/network/http-client.ts'
 import { failure } from '../failure.rules.ts'
 import { fieldOf } from './s3.parse.ts'
 
