@@ -1,11 +1,11 @@
 import { formatSize } from '../../core/lib/size.ts'
 import { NIC_MODELS, whyNotTheseBuses } from '../devices/devices.rules.ts'
 import { serialOnBus } from '../devices/serial.rules.ts'
-import { describeSettings } from '../ovf/settings.rules.ts'
 import { busLabel } from './devices.rules.ts'
 import type { ImportReport } from './import.schema.ts'
 import { nameFrom } from './name.rules.ts'
 import type { ImportPlan } from './plan.rules.ts'
+import { describeSettings } from './settings.rules.ts'
 import { type DiskTrait, listed, short } from './source.rules.ts'
 
 /** What an import keeps and changes, what the user has to do, and what prevents it. */
