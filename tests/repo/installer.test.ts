@@ -58,7 +58,7 @@ describe('the installer', () => {
     const inside = imports.filter(({ from, to }) => from.startsWith('mgmt/') && to.startsWith('installer/'))
     const allowed = ({ from, to }: Import) =>
       /\.(command|schema)\.ts$|^installer\/(answers(\.fill|\.limits)?\.ts$|dialogue\/)/.test(to) ||
-      (/^mgmt\/src\/(backups\/usb|host\/(installation|disks)|storage\/(types|encryption|mirrors))\//.test(from) &&
+      (/^mgmt\/src\/(backups\/usb|host\/installation|storage\/(disks|types|encryption|mirrors))\//.test(from) &&
         (isDoor(to) || ((isDriver(from) || /\.type\.[a-z]+\.ts$/.test(from)) && to === SERVING)))
     expect(told(someEdges(inside).filter(edge => !allowed(edge)))).toEqual([])
   })
