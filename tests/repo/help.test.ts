@@ -61,7 +61,7 @@ function hasLabel(source: string, label: string): boolean {
 }
 
 it('the labels that the manual quotes in italics exist in the UI, the console menu or the boot menu', () => {
-  const isShown = (path: string) => /^(ui\/src\/|mgmt\/src\/host\/menu\/|image\/iso\.ts)/.test(path) && !isTest(path)
+  const isShown = (path: string) => /^(ui\/src\/|mgmt\/src\/menu\/|image\/iso\.ts)/.test(path) && !isTest(path)
   const source = someOf(repoFiles().filter(isShown), 'sources').map(textOf).join('\n')
   const quoted = pages.flatMap(path => [...new Set(labelsOf(textOf(path)))].map(label => ({ path, label })))
   expect(quoted.length).toBeGreaterThan(100)
