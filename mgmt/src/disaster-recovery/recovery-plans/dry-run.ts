@@ -39,10 +39,15 @@ export type Readiness = Omit<Verdict, 'claims'>
 
 const DRY_RUN = {
   name: 'recovery.dry-run',
-  request: z.object({ standbyIds: z.array(Id).max(MAX_PLAN_VMS), ...mappingFields }),
+  request: z.object({
+    standbyIds: z.array(Id).max(MAX_PLAN_VMS),
+    ...mappingFields,
+    /** A host of 0.2.0 omits it, and refuses a preview with the details. */
+    withDetails: z.boolean().optional(),
+  }),
   response: z.object({ verdicts: z.array(Verdict) }),
 }
-type Wanted = Omit<z.infer<typeof DRY_RUN.request>, 'standbyIds'>
+type Wanted = Omit<z.infer<typeof DRY_RUN.request>, 'standbyIds' | 'withDetails'>
 
 const TIMEOUT_MS = 60_000
 
@@ -93,10 +98,17 @@ async function judgeOwn(context: PlanContext, standbyIds: readonly string[], wan
   return verdicts
 }
 
+function withoutDetails(verdict: Verdict): Verdict {
+  if (verdict.preview === undefined) return verdict
+  const { name: _name, adapters: _adapters, losesPoints: _losesPoints, ...preview } = verdict.preview
+  return { ...verdict, preview }
+}
+
 export function serveDryRuns(context: PlanContext): void {
-  const handler = async ({ standbyIds, ...wanted }: z.infer<typeof DRY_RUN.request>) => {
+  const handler = async ({ standbyIds, withDetails, ...wanted }: z.infer<typeof DRY_RUN.request>) => {
     await context.vms.whenRecovered()
-    return { verdicts: await judgeOwn(context, standbyIds, wanted) }
+    const verdicts = await judgeOwn(context, standbyIds, wanted)
+    return { verdicts: withDetails ? verdicts : verdicts.map(withoutDetails) }
   }
   context.sites.handle(DRY_RUN, withinCluster(handler))
 }
@@ -104,7 +116,8 @@ export function serveDryRuns(context: PlanContext): void {
 async function askHost(context: PlanContext, hostId: string, ids: string[], wanted: Wanted, signal: AbortSignal) {
   const options = { hostId, signal, timeoutMs: TIMEOUT_MS }
   try {
-    return (await context.sites.call(null, DRY_RUN, { ...wanted, standbyIds: ids }, options)).verdicts
+    return (await context.sites.call(null, DRY_RUN, { ...wanted, standbyIds: ids, withDetails: true }, options))
+      .verdicts
   } catch (error) {
     signal.throwIfAborted()
     return ids.map((): Verdict => ({ problem: reasonOf(context, error) }))

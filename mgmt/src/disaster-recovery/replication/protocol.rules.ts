@@ -17,7 +17,12 @@ const Position = z.string().regex(/^[\w-]{1,120}$/)
 /** The time since a capture. Each side uses its own clock, so that a wrong one cannot hide an old replica. */
 const AgeMs = z.number().min(0).max(86_400_000)
 
-export const LIST_TARGETS = operation('list-targets', {}, ReplicationTargets.shape)
+/** `encrypted` is only sent on request, because a site of 0.2.0 refuses a pool with that field. */
+export const LIST_TARGETS = operation(
+  'list-targets',
+  { withEncryption: z.boolean().optional() },
+  ReplicationTargets.shape,
+)
 
 /** Creates the standby, unless it exists. */
 export const ATTACH = {

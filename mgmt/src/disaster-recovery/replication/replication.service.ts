@@ -109,7 +109,7 @@ export function createReplicationService(context: ReplicationContext, { cycleNow
     ...port,
     resources: { ...resources, create: body => create(body, null) } satisfies typeof resources,
     problems: async () => (await resources.view(await store.list())).flatMap(replicationProblems),
-    targets: (siteId: string | null) => ports.sites.call(siteId, LIST_TARGETS, {}),
+    targets: (siteId: string | null) => ports.sites.call(siteId, LIST_TARGETS, { withEncryption: true }),
 
     async run(id: string, by: Requestor) {
       const replication = await store.require(id)

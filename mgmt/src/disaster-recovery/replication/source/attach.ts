@@ -44,7 +44,7 @@ export async function targetOf(
   if (vm === undefined || !used.some(pool => pool?.config.source?.encrypted)) return { targetHost, targetPool }
   const is = (wanted: string | null, ...names: string[]) =>
     wanted === null || names.some(name => name.toLowerCase() === wanted.toLowerCase())
-  const { pools } = await ports.sites.call(siteId, LIST_TARGETS, {})
+  const { pools } = await ports.sites.call(siteId, LIST_TARGETS, { withEncryption: true })
   const places = pools
     .filter(({ id, name, hostId, hostName }) => is(targetHost, hostId, hostName) && is(targetPool, id, name))
     .filter(

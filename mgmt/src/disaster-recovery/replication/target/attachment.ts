@@ -135,7 +135,10 @@ export function serveAttachments(context: ReplicationContext, states: ReplicaSta
     return { id, name, hostId, hostName: place.hostName, poolName: place.name }
   }
 
-  ports.sites.handle(LIST_TARGETS, async (_, caller) => ({ pools: await placesOf(caller) }))
+  ports.sites.handle(LIST_TARGETS, async ({ withEncryption }, caller) => {
+    const pools = await placesOf(caller)
+    return { pools: withEncryption ? pools : pools.map(({ encrypted: _, ...pool }) => pool) }
+  })
 
   // A VM has one replication, so any standby that it has is a former one's, even if its deletion was never reported.
   ports.sites.handle(FIND_STANDBY, async (wanted, caller) => {
