@@ -40,7 +40,7 @@ onContainers('two hosts with one disk each', options, hosts => {
     await site.fill(hosts.first, 'kept')
   })
 
-  it('report hard disks among SSDs, and refuse more of a mix on request', LONG, async () => {
+  it('report hard disks among SSDs, and refuse more of a mix', LONG, async () => {
     const classify = async (type: string, osds: string) => {
       await ceph(`osd crush rm-device-class ${osds}`)
       await ceph(`osd crush set-device-class ${type} ${osds}`)
@@ -57,7 +57,8 @@ onContainers('two hosts with one disk each', options, hosts => {
   it('share the memory of a host among more disks, and get more placement groups', LONG, async () => {
     // As earlier versions have left their pools.
     await ceph(`osd pool set ${poolOf(site.poolId)} pg_autoscale_mode on`)
-    for (const host of [hosts.first, bravo()]) await site.addDisks(host, ['sdc'])
+    // The previous test has declared the first disks to be SSDs.
+    for (const host of [hosts.first, bravo()]) await site.addDisks(host, ['sdc'], { allowMixedDisks: true })
     await expectMemoryFor(2)
     await expect.poll(settings, POLL).toMatchObject({ pg_num: 128, pgp_num: 128, pg_autoscale_mode: 'off' })
     await site.whole(1)

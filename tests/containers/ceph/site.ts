@@ -99,10 +99,10 @@ export class CephSite {
     await this.run(from, `/pools/${this.poolId}/actions/${action}`, body)
   }
 
-  async addDisks(host: Container, disks: readonly string[]): Promise<void> {
+  async addDisks(host: Container, disks: readonly string[], options = {}): Promise<void> {
     await this.untilStatus(host, 'online')
     const { id } = await this.memberOf(host)
-    await this.run(this.hosts.first, `/hosts/${id}/pools/${this.poolId}/actions/add-disks`, { disks })
+    await this.run(this.hosts.first, `/hosts/${id}/pools/${this.poolId}/actions/add-disks`, { disks, ...options })
   }
 
   /** On these disks of the first host and of the others. */
