@@ -1,7 +1,7 @@
 # LimiQuantix. `make help` lists what there is; every recipe calls one script.
 
 .DEFAULT_GOAL := help
-.PHONY: help run stop power-off power-on image extensions iso pxe keys update-bundle release feed audit test test-more test-due test-full tested check powercut dev screenshots bench clean
+.PHONY: help run stop power-off power-on image extensions iso pxe keys update-bundle release feed audit test test-short test-due test-full tested check powercut dev screenshots bench clean
 export PORT MEMORY CPUS DISK_SIZE FRESH RUN_IN EMULATED_KVM PXE_URL FEED_URL SHIM UPDATE_KEY UPDATE_SIGNER SECURE_BOOT_KEY NEW_KEYS CORES
 
 help: ## Show this list
@@ -49,13 +49,13 @@ audit: ## List the security fixes that the image, or the release of SBOM=, lacks
 test: ## Check the sources, build the image, and test the main path of each capability
 	@scripts/test.sh all
 
-test-more: ## Run the other integration, container and browser tests: all, or for MINUTES=n (BASE= what has changed)
-	@scripts/test.sh more --minutes="$(MINUTES)" --base="$(BASE)"
-
-test-due: ## Run the long tests that are most overdue, for MINUTES=n, or those of FILES=a,b
+test-due: ## Run and record the other tests that are most overdue, for MINUTES=n, or those of FILES=a,b
 	@scripts/node.sh tests/due.ts --minutes="$(MINUTES)" --files="$(FILES)"
 
-test-full: ## Run all emulated tests and long variants; takes many hours without KVM
+test-short: ## Run them without emulated hosts and long variants, and record nothing: all, MINUTES=n or FILES=a,b
+	@scripts/node.sh tests/due.ts --short --minutes="$(MINUTES)" --files="$(FILES)"
+
+test-full: ## Run and record all of them, with their long variants; takes many hours without KVM
 	@scripts/node.sh tests/due.ts --all
 
 tested: ## Write tests/tested.md, the table of all tests on the image and their latest runs

@@ -37,7 +37,7 @@ export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
     globalSetup: ['tests/lib/suite/needs.ts'],
-    onUnhandledError: error => recordUnhandled(inRepo('build/test-results'), error),
+    onUnhandledError: error => recordUnhandled(process.env.TEST_RESULTS ?? inRepo('build/test-results'), error),
     projects: [
       {
         plugins: [componentsPlugin],

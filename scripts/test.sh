@@ -4,7 +4,6 @@
 # usage: test.sh check    types, lint, unit, repo
 #        test.sh all      those, the image, and the main paths (tests/lib/suite/main-paths.ts): integration, containers,
 #                         and the product: browser tests and one emulated boot
-#        test.sh more [OPTION...]    the image, and the other files in turn, with the options of tests/more.ts
 #
 # tests/summary.ts prints what each stage took, what failed and what was skipped. Its last line is
 # "N passed, N failed". With CI=true, a skipped test has failed.
@@ -15,10 +14,8 @@ suite=${1:-}
 case $suite in
 check) stages='types lint unit repo' ;;
 all) stages='types lint unit repo integration image containers product' ;;
-more) stages='image more' ;;
-*) die "usage: test.sh check|all|more" ;;
+*) die "usage: test.sh check|all" ;;
 esac
-shift
 
 # Seconds that all processors of this computer have worked: emulated machines are not child processes.
 worked() { awk -v ticks="$(getconf CLK_TCK)" '/^cpu / { print int(($2 + $3 + $4 + $7 + $8) / ticks) }' /proc/stat; }
@@ -76,12 +73,7 @@ main_paths() {
   npm run --silent "test:$script" -- "$@" $files
 }
 
-# The UI in the image is already packed.
-use_packed_ui() {
-  if [ -d build/tree ]; then export PACKED="$ROOT/build/tree"; fi
-}
-
-# run_stage STAGE [OPTION...]
+# run_stage STAGE
 run_stage() {
   case $1 in
   types | lint) npm run --silent "$1" ;;
@@ -89,14 +81,10 @@ run_stage() {
   image) built ;;
   integration | containers) main_paths "$1" "$1" ;;
   product)
-    use_packed_ui
+    # The UI in the image is already packed.
+    if [ -d build/tree ]; then export PACKED="$ROOT/build/tree"; fi
     # The emulated host keeps one processor busy. Browser tests wait for much of their time, so it takes two for the other.
     main_paths product 'e2e system' --maxWorkers=3 --reporter=./tests/lib/machine-times.ts
-    ;;
-  more)
-    use_packed_ui
-    shift
-    node tests/more.ts "$@" "$results/more.json"
     ;;
   esac
 }
@@ -110,7 +98,7 @@ for stage in $stages; do
   begin=$(date +%s)
   before=$(worked)
   status=0
-  run_stage "$stage" "$@" || status=$?
+  run_stage "$stage" || status=$?
   took "$stage" "$status"
   printf '==> %s: %s after %s s, %s GB of disk left\n' "$stage" "$([ "$status" = 0 ] && echo ok || echo FAILED)" \
     "$(($(date +%s) - begin))" "$(df -P --block-size=1GB . | awk 'NR == 2 { print $4 }')"

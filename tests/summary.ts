@@ -1,5 +1,5 @@
 /**
- * Ends `make check`, `make test` and `make test-more`: what each stage and each slow file took, the first lines of every error, what was
+ * Ends `make check` and `make test`: what each stage and each slow file took, the first lines of every error, what was
  * skipped, and the verdict, which is also the exit code. With `--due`, also the tests that are due.
  *
  * usage: tests/summary.ts [--due] DIRECTORY
@@ -7,28 +7,19 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { basename, join } from 'node:path'
-import { parseArgs, stripVTControlCharacters } from 'node:util'
+import { parseArgs } from 'node:util'
+import { print, printVerdict } from './lib/print-verdict.ts'
 import { countsOf, type Report, readReport } from './lib/report.ts'
 import { due } from './lib/runner/rotation.ts'
 import { dueLines } from './lib/runner/schedule.ts'
 import { readUnhandled } from './lib/unhandled-errors.ts'
-import { verdictOf } from './lib/verdict.ts'
 
-const SLOW_STAGES = ['containers', 'product', 'more']
+const SLOW_STAGES = ['containers', 'product']
 /**
  * Names of the files that scripts/test.sh and tests/lib/machine-times.ts write: one line each, with the numbers after
  * the name.
  */
 const [STAGES, MACHINES] = ['stages.txt', 'machines.txt']
-const MAX_LINES = 4
-const MAX_CHARACTERS = 200
-
-const brief = (message: string): string[] =>
-  stripVTControlCharacters(message)
-    .split('\n')
-    .filter(line => line.trim() !== '' && !line.includes('/node_modules/'))
-    .slice(0, MAX_LINES)
-    .map(line => `    ${line.slice(0, MAX_CHARACTERS)}`)
 
 /** A Markdown table: one line per file, the slowest first. */
 function table({ testResults }: Report): string {
@@ -86,22 +77,5 @@ const stages = times.map(([name, , , exitCode = 1]) => ({
 for (const { name, report } of stages) if (report && SLOW_STAGES.includes(name)) console.log(`\n${table(report)}`)
 console.log(`\n${stageTable(times)}`)
 
-const print = (title: string, lines: readonly string[]) => {
-  if (lines.length > 0) console.log([`\n${title}`, ...lines].join('\n'))
-}
 if (values.due) print('tests that are due (make test-due MINUTES=n):', dueLines(due()))
-// Errors come last, because a CI service may keep only the end of a log.
-for (const { name: stage, report } of stages) {
-  for (const { name, message = '', assertionResults } of report?.testResults ?? []) {
-    print(`${stage}: ${basename(name)}`, brief(message))
-    for (const { fullName, failureMessages = [] } of assertionResults)
-      print(`${stage}: ${fullName}`, failureMessages.flatMap(brief))
-  }
-}
-
-const { passed, failed, failures, leftOut } = verdictOf(stages, { strict: process.env.CI === 'true' })
-print('left out, because a tool or a privilege is missing (in CI, these fail):', leftOut)
-print('errors outside of any test:', readUnhandled(directory).flatMap(brief))
-print('failed:', failures)
-console.log(`\n${passed} passed, ${failed} failed`)
-if (failed > 0 || passed === 0) process.exitCode = 1
+if (!printVerdict(stages, readUnhandled(directory), process.env.CI === 'true')) process.exitCode = 1

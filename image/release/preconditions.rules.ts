@@ -61,6 +61,12 @@ function whyNotSigned({ keys, previous, hasBuildKeys, newKeys }: Checkout): stri
   return whyNotKeys(keys, previous, newKeys)
 }
 
+/** A longer list of files is of no use on a command line. */
+const MAX_NAMED_FILES = 50
+
+const commandFor = (files: readonly string[]) =>
+  files.length > MAX_NAMED_FILES ? 'make test-full' : `make test-due FILES=${files.join(',')}`
+
 /** All reasons at once: first those of the source code, then what only the publisher can supply. */
 export function whyNotRelease(version: string, checkout: Checkout): string[] {
   const { changes, isOnMain, unprovenTests, changelog, securityPolicy, feedUrl } = checkout
@@ -71,7 +77,7 @@ export function whyNotRelease(version: string, checkout: Checkout): string[] {
     changesOf(changelog, version) === undefined &&
       `CHANGELOG.md needs a section "## ${version}" that begins with a paragraph of summary.`,
     unprovenTests.length > 0 &&
-      `Tests have not passed since the previous release, or since the boot chain changed. Run: make test-due FILES=${unprovenTests.join(',')}`,
+      `Tests have not passed since the previous release, or since the boot chain changed. Run: ${commandFor(unprovenTests)}`,
     ...whyNotSigned(checkout),
     securityPolicy.includes('PUBLISHER:') && 'SECURITY.md does not say where to report a vulnerability.',
     !feedUrl && 'Set FEED_URL to the address at which the feed is published, or to "none".',

@@ -72,6 +72,7 @@ describe('a release', () => {
     [{ previous: { ...unsigned, version: '1.10.0' } }, 'higher than 1.10.0, which is released as 0123abcd'],
     [{ versions: { 'ui/package.json': '1.9.0' } }, 'ui/package.json has the version 1.9.0'],
     [{ unprovenTests: ['bios', 'update'] }, 'make test-due FILES=bios,update'],
+    [{ unprovenTests: Array.from({ length: 51 }, String) }, 'Run: make test-full'],
     [{ changelog: '## Unreleased\nText.' }, 'needs a section "## 1.10.0"'],
     [{ securityPolicy: '> **PUBLISHER: replace this' }, 'where to report'],
     [{ feedUrl: undefined }, 'Set FEED_URL'],
@@ -105,7 +106,7 @@ broken bbbbbbbb 2027-01-02T10:00Z failed 0 60
 partial bbbbbbbb 2027-01-02T10:00Z incomplete 1 60`)
 
   it('are of commits after the previous release, and for the boot group after its last change', () => {
-    const entries = schedule([...new Set(runs.map(({ file }) => file)), 'new'], runs)
+    const entries = schedule([...new Set(runs.map(({ file }) => file)), 'new'], runs, () => 900)
     const history = {
       commits: ['b'.repeat(40), 'a'.repeat(40)],
       isBootChangedSince: (commit: string) => commit === 'aaaaaaaa',

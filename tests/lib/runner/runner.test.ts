@@ -1,9 +1,14 @@
+import { matchesGlob } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { entriesOf, filesInRotation, nameOf, sourceOf } from './rotation.ts'
-import { resultOf } from './run-file.ts'
+import { repoFiles } from '../../repo/files.ts'
+import { BESIDE_SOURCES, integrationFiles, NOT_HERE } from '../integration-files.ts'
+import type { Report } from '../report.ts'
+import { mainPaths } from '../suite/main-paths.ts'
+import { type Ending, outcomeOf } from './outcomes.rules.ts'
+import { due, filesInRotation, jobsOf, nameOf, sourceOf } from './rotation.ts'
 import { dateOf, lineOf, parseRuns, type Run, readRuns } from './run-log.ts'
 import { dueLines, dueTable, schedule } from './schedule.ts'
-import { nextToStart, packed, secondsOf } from './side-by-side.ts'
+import { batched, nextToStart, packed, secondsOf } from './side-by-side.ts'
 
 const runs = parseRuns(`# a comment
 recent 0123abcd 2026-03-01T10:00Z passed 4 60
@@ -15,7 +20,7 @@ broken 4567abcd+ 2026-03-02T10:00Z failed 0 5
 skipping 0123abcd 2026-02-01T10:00Z incomplete 2 1000
 deleted 0123abcd 2026-01-01T10:00Z failed 0 5
 `)
-const entries = schedule(['recent', 'mended', 'old', 'broken', 'skipping', 'new'], runs)
+const entries = schedule(['recent', 'mended', 'old', 'broken', 'skipping', 'new'], runs, () => 900)
 
 describe('the log', () => {
   it('reads what it writes', () => {
@@ -34,26 +39,32 @@ describe('the log', () => {
 })
 
 describe('the rotation', () => {
-  it('has the emulated tests, and those with long variants, also in a stage', () => {
+  it('has every file that make test leaves out, once', () => {
+    const integration = integrationFiles()
+    const matches = (path: string, globs: string[]) => globs.some(glob => matchesGlob(path, glob))
+    const isElsewhere = (path: string) =>
+      !integration.includes(path) && matches(path, [...BESIDE_SOURCES, ...NOT_HERE, 'tests/repo/**'])
+    const inRotation = filesInRotation().map(file => sourceOf(file).path)
+    const run = new Set([...mainPaths(), ...inRotation])
+    expect(repoFiles().filter(path => /\.test\.tsx?$/.test(path) && !isElsewhere(path) && !run.has(path))).toEqual([])
+    expect(new Set(inRotation).size).toBe(inRotation.length)
+  })
+
+  it('has a main path only for its long variants, also those of a stage', () => {
     const files = filesInRotation()
-    const expected = [
-      'bios',
-      'kernel/nfs',
-      'containers/hardware',
-      'containers/overlay',
-      'mgmt/src/vms/lifecycle/vm.kills',
-    ]
-    expect(files).toEqual(expect.arrayContaining(expected))
-    expect(files).not.toContain('containers/contracts')
+    expect(files).toEqual(expect.arrayContaining(['containers/cluster', 'mgmt/src/vms/recovery/walk']))
+    expect(files).not.toContain('e2e/01-setup')
   })
 
   it.each([
     ['system', 'tests/system/overlay.test.ts'],
     ['kernel', 'tests/kernel/overlay.test.ts'],
     ['containers', 'tests/containers/overlay.test.ts'],
+    ['e2e', 'tests/e2e/overlay.test.ts'],
+    ['integration', 'tests/fuzz/overlay.test.ts'],
     ['integration', 'mgmt/src/overlay.test.ts'],
   ])('finds a file of the project %s by its name', (project, path) => {
-    expect(sourceOf(nameOf(path))).toEqual({ project, path })
+    expect(sourceOf(nameOf(path))).toMatchObject({ project, path })
   })
 })
 
@@ -78,11 +89,11 @@ describe('the schedule', () => {
 
 describe('files side by side', () => {
   const job = (file: string, seconds: number, cores = 1, isEmulated = true) => ({
-    file,
+    files: [file],
     seconds,
     cores,
     isEmulated,
-    last: undefined,
+    batch: undefined,
   })
   const [long, short, pair, lab] = [job('long', 900), job('short', 100), job('pair', 500, 2), job('lab', 50, 1, false)]
   const beside = (secondsLeft: number) => [{ job: job('running', 1000), secondsLeft }]
@@ -110,18 +121,53 @@ describe('files side by side', () => {
   })
 
   it('get a second processor for a second host', () => {
-    const cores = (file: string) => entriesOf([file])[0]?.cores
+    const cores = (file: string) => jobsOf(due([file]))[0]?.cores
     expect(['guests', 'release', 'containers/overlay'].map(cores)).toEqual([1, 1, 1])
     expect(['live-migration', 'kernel/overlay', 'netboot-host', 'update'].map(cores)).toEqual([2, 2, 2, 2])
   })
 })
 
-it.each([
-  ['passed', 0, { passed: 3, failed: 0, skipped: 0 }],
-  ['incomplete', 0, { passed: 3, failed: 0, skipped: 1 }],
-  ['incomplete', 0, { passed: 0, failed: 0, skipped: 0 }],
-  ['failed', 1, { passed: 2, failed: 1, skipped: 0 }],
-  ['failed', 1, { passed: 3, failed: 0, skipped: 0 }],
-])('a run is %s with exit code %i and %j', (result, exitCode, counts) => {
-  expect(resultOf(exitCode, counts)).toBe(result)
+describe('a batch', () => {
+  it('has short files of one project, in their order, but none that failed', () => {
+    const failed = runs.find(({ result }) => result === 'failed')
+    const names = ['mgmt/a', 'e2e/a', 'containers/a', 'containers/b', 'mgmt/failed', 'fuzz/b', 'e2e/b', 'mgmt/c']
+    const jobs = jobsOf(names.map(file => ({ file, seconds: 10, last: file === 'mgmt/failed' ? failed : undefined })))
+    expect(batched(jobs, 25).map(({ files, seconds }) => `${files} ${seconds}`)).toEqual([
+      'mgmt/a,fuzz/b 20',
+      'e2e/a,e2e/b 20',
+      'containers/a 10',
+      'containers/b 10',
+      'mgmt/failed 10',
+      'mgmt/c 10',
+    ])
+  })
+
+  const file = (name: string, status: string, tests: string[], endTime = 1000): Report['testResults'][number] => ({
+    name: `/repo/${name}`,
+    status,
+    startTime: 0,
+    endTime,
+    assertionResults: tests.map(each => ({ fullName: '', status: each })),
+  })
+  const good = file('good', 'passed', ['passed', 'passed'], 3000)
+  const outcomes = (other: typeof good, more: Partial<Ending> = {}) => {
+    const ending = { report: { testResults: [good, other] }, exitCode: 0, unhandled: [], seconds: 8, ...more }
+    return ['good', 'other'].map(path => Object.values(outcomeOf(path, ending)).join(' '))
+  }
+
+  it.each([
+    ['passed 1 2', 0, file('other', 'passed', ['passed'])],
+    ['incomplete 1 2', 0, file('other', 'passed', ['passed', 'skipped'])],
+    ['incomplete 0 2', 0, file('other', 'passed', [])],
+    ['failed 1 2', 1, file('other', 'failed', ['passed', 'failed'])],
+    ['failed 1 2', 1, file('other', 'failed', ['passed'])],
+    ['failed 0 8', 0, file('another', 'passed', ['passed'])],
+  ])('records %s beside a file that passed (%#)', (expected, exitCode, other) => {
+    expect(outcomes(other, { exitCode })).toEqual(['passed 2 6', expected])
+  })
+
+  it('fails as a whole after an error that belongs to no file', () => {
+    expect(outcomes(file('other', 'passed', ['passed']), { exitCode: 1 })).toEqual(['failed 2 6', 'failed 1 2'])
+    expect(outcomes(file('other', 'failed', []), { exitCode: 1, unhandled: ['late'] })[0]).toBe('failed 2 6')
+  })
 })

@@ -1,8 +1,12 @@
-import type { Entry } from './schedule.ts'
-
 /** Which files of the rotation run at the same time. Pure. */
 
-export interface Job extends Entry {
+/** One start of Vitest. */
+export interface Job {
+  files: readonly string[]
+  /** How long it is expected to take. */
+  seconds: number
+  /** Jobs with the same value can be joined. */
+  batch: string | undefined
   /** Emulated hosts miss their deadlines beside containers and services, so the two kinds take turns. */
   isEmulated: boolean
   /** How many processors it keeps busy. */
@@ -13,6 +17,18 @@ export interface Running {
   job: Job
   /** By its expected duration; negative when it is overdue. */
   secondsLeft: number
+}
+
+/** Joins short jobs, because starting Vitest and importing the service takes as long as many a file. */
+export function batched(jobs: readonly Job[], maxSeconds: number): Job[] {
+  const joined: Job[] = []
+  for (const job of jobs) {
+    const open = job.batch && joined.findLast(({ batch }) => batch === job.batch)
+    if (open && open.seconds + job.seconds <= maxSeconds)
+      Object.assign(open, { files: [...open.files, ...job.files], seconds: open.seconds + job.seconds })
+    else joined.push({ ...job })
+  }
+  return joined
 }
 
 const fitsBeside = (job: Job, running: readonly Running[], cores: number) =>

@@ -1,6 +1,6 @@
 /**
  * The files that `make test` runs in each project that also has others: the main path of each capability. All other
- * files take turns (tests/more.ts).
+ * files run in rotation (tests/due.ts).
  *
  * usage: main-paths.ts PROJECT…    prints their paths
  */

@@ -4,7 +4,6 @@ import { textOf } from '../../repo/files.ts'
 import { inRepo } from '../paths.ts'
 import { mainPaths, otherFiles } from './main-paths.ts'
 import { needsMicromamba, uses } from './needs.ts'
-import { inTurns } from './turns.rules.ts'
 
 /** Parts of features that have a main path, and areas that need other servers, drivers or an installation. */
 const LEFT_TO_OTHERS = [
@@ -26,30 +25,16 @@ describe('make test', () => {
     const paths = Object.keys(JSON.parse(textOf('mgmt/openapi.json')).paths)
     const areas = new Set(paths.flatMap(path => /^\/api\/v1\/(cluster\/[a-z-]+|[a-z-]+)/.exec(path)?.[1] ?? []))
     const files = mainPaths(['containers', 'system'])
-    const unused = [...areas].filter(area => !files.some(file => uses(file, new RegExp(`['\`/]${area}\\b`))))
+    const unused = [...areas].filter(
+      area => !files.some(file => uses(file, new RegExp(`(?<!/src|\\.\\.)['\`/]${area}\\b`))),
+    )
     expect(unused.sort()).toEqual(LEFT_TO_OTHERS.toSorted())
   })
 
-  it('needs nothing from conda-forge, unlike some of the files that take turns', () => {
+  it('needs nothing from conda-forge, unlike some of the files in rotation', () => {
     expect(mainPaths().filter(needsMicromamba)).toEqual([])
     expect(otherFiles().filter(needsMicromamba)).toEqual(
       expect.arrayContaining(['tests/containers/declarative.test.ts', 'tests/containers/backups.test.ts']),
     )
-  })
-})
-
-describe('the other files', () => {
-  const files = ['backups', 'ceph', 'overlay', 'routers', 'users'].map(name => `tests/e2e/${name}.test.ts`)
-  const order = (changed: string[], offset: number) =>
-    inTurns(files, changed, offset).map(file => /(\w+)\.test/.exec(file)?.[1])
-
-  it('begin with the changed ones, followed by those of the changed areas', () => {
-    const changed = ['mgmt/src/network/network.service.ts', 'tests/e2e/users.test.ts', 'docs/backup.md']
-    expect(order(changed, 0)).toEqual(['users', 'overlay', 'routers', 'backups', 'ceph'])
-    expect(order(changed, 7)).toEqual(['users', 'routers', 'overlay', 'ceph', 'backups'])
-  })
-
-  it('each come first at some offset', () => {
-    expect(new Set(files.map((_, offset) => order([], offset)[0])).size).toBe(files.length)
   })
 })
