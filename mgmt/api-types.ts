@@ -335,7 +335,7 @@ export type ApiToken = {
 export type ApiTokenCreate = {
   name: string
   role: Role
-  /** The user whose permissions it never exceeds; by default the owner of the calling token, or admin */
+  /** The user whose permissions it never exceeds; by default the caller, or the owner of the calling token */
   owner?: string | undefined
   expiresInDays?: number | null | undefined
   /** Your password, if the security settings require it; not for requests with a token */

@@ -198,22 +198,33 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
   givenName = () => features.hosts.service.hostName(core.hostId)
   const all: Feature[] = Object.values(features)
 
-  const { accounts, auth, users, sessions, tokens, directory, routes, systemSettings, security, samlStatus } =
-    await openAuth({
-      core,
-      hostDb,
-      throttle,
-      signal: closing.signal,
-      version,
-      hostName,
-      setHostName: name => features.hosts.service.setHostName(name),
-      setupCode: setup.code,
-      setupDone,
-      proxies: features.proxy.service,
-      isSelfSigned: () => features.certificate.store.describe().selfSigned,
-      permissionsOf: name => access.permissionsOf(name),
-      revokeGrants: name => access.revokeGrants(name),
-    })
+  const {
+    accounts,
+    auth,
+    users,
+    sessions,
+    tokens,
+    directory,
+    routes,
+    systemSettings,
+    security,
+    samlStatus,
+    startAuth,
+  } = await openAuth({
+    core,
+    hostDb,
+    throttle,
+    signal: closing.signal,
+    version,
+    hostName,
+    setHostName: name => features.hosts.service.setHostName(name),
+    setupCode: setup.code,
+    setupDone,
+    proxies: features.proxy.service,
+    isSelfSigned: () => features.certificate.store.describe().selfSigned,
+    permissionsOf: name => access.permissionsOf(name),
+    revokeGrants: name => access.revokeGrants(name),
+  })
   const access: Access = await openAccess({
     core,
     directory,
@@ -276,6 +287,7 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
         .add('retention-clock', { title: 'Saving the time', everyMs: SAVE_CLOCK_MS, atOnce: true, run: clock.save })
       await sim?.seedStorage(core)
       await services.start()
+      levels.onChange(startAuth({ deedsOf: features.timeline.service.deedsOf, record: audit.record }))
       await seed.finish(name => features.hosts.service.setHostName(name))
     },
     async close() {

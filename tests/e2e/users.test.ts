@@ -14,6 +14,8 @@ describe('users', () => {
     const dialog = page.getByRole('dialog')
     await dialog.getByLabel('User name').fill('Ada')
     await dialog.getByLabel('Full name').fill('Ada Lovelace')
+    expect(await dialog.getByRole('radio', { name: /Grants only/ }).isChecked()).toBe(true)
+    await dialog.getByRole('radio', { name: /Operator/ }).check()
     await dialog.getByLabel('Password', { exact: true }).fill(FIRST)
     await dialog.getByLabel('Repeat the password').fill(FIRST)
     expect(await at.visitor.accessibilityFindings()).toEqual([])

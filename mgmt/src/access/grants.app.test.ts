@@ -109,8 +109,8 @@ describe('a grant', () => {
 describe('a token', () => {
   it('never exceeds its owner, nor does one that it creates', async () => {
     const boss = await newUser('boss', 'administrator')
-    const first = withSecret(await created(boss, '/tokens', { name: 'ci', role: 'administrator', owner: 'boss' }))
-    const lasting = withSecret(await created(boss, '/tokens', { name: 'lasting', role: 'viewer' }))
+    const first = withSecret(await created(boss, '/tokens', { name: 'ci', role: 'administrator' }))
+    const lasting = withSecret(await created(boss, '/tokens', { name: 'lasting', role: 'viewer', owner: 'admin' }))
     const second = withSecret(await created(first, '/tokens', { name: 'child', role: 'administrator' }))
     await admin.send('PATCH', '/users/boss', { role: 'viewer' })
     for (const api of [first, second])

@@ -25,6 +25,10 @@ interface Admission {
   settings: string
 }
 
+/** Ends the sessions of a user, and stops their tokens until they are admitted again. */
+export const suspend = (users: UserStore, name: string): Promise<void> =>
+  users.change(name, { accessId: newAccessId(), isSuspended: true })
+
 /** The name for a user who logs in for the first time. Throws `forbidden` when another user has the same name. */
 function newName(
   users: UserStore,
@@ -80,7 +84,7 @@ export async function admit(
     const current = known === undefined ? undefined : await users.read(known)
     if (role === undefined) {
       // Also ends the sessions from when the user still had a role.
-      if (known !== undefined) await users.change(known, { accessId: newAccessId(), isSuspended: true })
+      if (known !== undefined) await suspend(users, known)
       throw new ApiError('forbidden', noRole(user, settings))
     }
     const fullName = fullNameOf(user)
@@ -104,7 +108,6 @@ export async function admit(
 /** Ends the sessions, and suspends the tokens, of the users of a provider who have one of these roles. */
 export async function endSessionsOf(users: UserStore, issuer: string, roles: readonly Role[]): Promise<void> {
   for (const [name, { external, role }] of users.list()) {
-    if (external?.issuer === issuer && roles.includes(role))
-      await users.change(name, { accessId: newAccessId(), isSuspended: true })
+    if (external?.issuer === issuer && roles.includes(role)) await suspend(users, name)
   }
 }

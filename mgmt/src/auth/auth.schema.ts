@@ -105,7 +105,8 @@ export const ApiTokenCreate = z.strictObject({
   name: z.string().min(1).max(63),
   role: Role,
   owner: z.string().max(64).overwrite(plainName).optional().meta({
-    description: 'The user whose permissions it never exceeds; by default the owner of the calling token, or admin',
+    description:
+      'The user whose permissions it never exceeds; by default the caller, or the owner of the calling token',
   }),
   expiresInDays: z.number().int().min(1).max(3650).nullable().default(null),
   password: CurrentPassword,

@@ -1,6 +1,8 @@
 import { pino } from 'pino'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { createEventHub } from '../core/events/index.ts'
+import { SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
+import { levelOf } from '../core/level/level.ts'
 import { newId } from '../core/lib/id.ts'
 import { hashSecret } from '../core/lib/secrets.ts'
 import { parsers } from '../core/parsers/index.ts'
@@ -39,6 +41,10 @@ const host = (db: SqlDatabase, signal: AbortSignal) =>
   openAuth({
     core: {
       store,
+      level: levelOf(
+        () => SUPPORTED_LEVEL,
+        () => [],
+      ),
       log,
       hostId: newId(),
       events: createEventHub(),

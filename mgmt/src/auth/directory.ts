@@ -6,7 +6,13 @@ import type { TokenStore } from './tokens.ts'
 import { ADMINISTRATOR } from './user.rules.ts'
 import type { UserStore } from './user.store.ts'
 
-export function createDirectory(users: UserStore, logins: Logins, tokens: TokenStore): Directory {
+/** `isLdapOverdue`: it is unknown whether the users of LDAP still have their accounts. */
+export function createDirectory(
+  users: UserStore,
+  logins: Logins,
+  tokens: TokenStore,
+  isLdapOverdue: () => boolean,
+): Directory {
   const isAdmitted = (name: string) => logins.accessId(name) !== undefined && !users.find(name)?.isSuspended
   const roleOfUser = (name: string) => (name === ADMINISTRATOR || isAdmitted(name) ? logins.roleOf(name) : undefined)
   /** By the stored list, because every request of a member compares them. */
@@ -25,6 +31,7 @@ export function createDirectory(users: UserStore, logins: Logins, tokens: TokenS
     roleOfToken(id) {
       const token = tokens.get(id)
       if (token?.owner === undefined) return token?.role
+      if (users.find(token.owner)?.external?.source === 'ldap' && isLdapOverdue()) return undefined
       const limit = roleOfUser(token.owner)
       if (limit === undefined || token.personal) return limit
       return ROLES.findLast(role => role === token.role || role === limit)

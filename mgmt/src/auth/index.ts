@@ -5,6 +5,7 @@ import type { ProxyPort } from '../core/web/proxy.port.ts'
 import { accountStore } from './account.ts'
 import { type AuthPorts, createAuthService } from './auth.service.ts'
 import { createDirectory } from './directory.ts'
+import { accountCheck } from './ldap/account-check.ts'
 import { onServer } from './ldap/connection.ts'
 import { ldapRoutes } from './ldap/ldap.routes.ts'
 import { createLdapService, ldapStore } from './ldap/ldap.service.ts'
@@ -28,6 +29,7 @@ import { ssoStore } from './sso/sso.store.ts'
 import { loginSettings } from './system-settings.ts'
 import { createThrottle, type Throttle } from './throttle.ts'
 import { tokenRoutes } from './token.routes.ts'
+import { type AuditHistory, assignTokensToCreators } from './token-creators.ts'
 import { tokenStore } from './tokens.ts'
 import { createSecondFactorCheck } from './two-factor/check.service.ts'
 import { createEnrolmentService } from './two-factor/enrolment.service.ts'
@@ -50,7 +52,7 @@ export type { UserService } from './user.service.ts'
 export { createThrottle }
 
 interface Context extends Omit<AuthPorts, 'providers'> {
-  core: Pick<Core, 'store' | 'workers' | 'events' | 'parsers' | 'log' | 'hostId'>
+  core: Pick<Core, 'store' | 'level' | 'workers' | 'events' | 'parsers' | 'log' | 'hostId'>
   hostDb: SqlDatabase
   throttle: Throttle
   proxies: ProxyPort
@@ -131,7 +133,11 @@ export async function openAuth({
     revokePersonalTokens,
     providers: () => ({ singleSignOn: sso.providerName(), saml: saml.providerName() }),
   })
-  const directory = createDirectory(known, logins, tokens)
+  const ldapAccounts = accountCheck(core.workers, ldap, () => [
+    ...tokens.list().map(({ owner }) => owner),
+    ...sessions.list().map(({ username }) => username),
+  ])
+  const directory = createDirectory(known, logins, tokens, ldapAccounts.isOverdue)
   const routes: Routes[] = [
     sessionRoutes(auth),
     tokenRoutes(tokens, events, directory, auth, security),
@@ -156,5 +162,14 @@ export async function openAuth({
     systemSettings,
     security,
     samlStatus: saml.status,
+    /** Starts the background work. Returns a function to be called when the feature level may have changed. */
+    startAuth(audit: AuditHistory): () => void {
+      ldapAccounts.start()
+      return core.workers.add('token-creators', {
+        title: 'Assigning API tokens to their creators',
+        atOnce: true,
+        run: () => assignTokensToCreators(core, tokens, directory, audit),
+      }).wake
+    },
   }
 }

@@ -43,13 +43,13 @@ export const tokenRoutes =
         // Its successor would survive the reset that revokes it.
         else if (security.current().requirePasswordForTokens && tokens.get(principal?.id ?? '')?.personal)
           throw new ApiError('forbidden', 'A personal token cannot create tokens. Log in with your password.')
-        // Not the calling user: scripts rely on tokens that outlive their creator.
-        const owner = body.owner ?? tokens.get(principal?.id ?? '')?.owner ?? ADMINISTRATOR
+        const caller = principal?.via === 'session' ? principal.name : tokens.get(principal?.id ?? '')?.owner
+        const owner = body.owner ?? caller ?? ADMINISTRATOR
         if (directory.roleOfUser(owner) === undefined)
           throw new ApiError('invalid_request', `There is no active user named "${owner}".`, {
             details: { field: 'owner' },
           })
-        const created = await tokens.create(body, owner === ADMINISTRATOR ? {} : { owner })
+        const created = await tokens.create(body, { owner })
         events.resource('tokens', created.token.id, 'created')
         return reply.send(created)
       },

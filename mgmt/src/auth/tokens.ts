@@ -26,7 +26,7 @@ const Stored = z.strictObject({
   secretSha256: z.string(),
   createdAt: Timestamp,
   expiresAt: Timestamp.nullable(),
-  /** The user whose permissions it never exceeds. Absent for `admin`, who has all. */
+  /** The user whose permissions it never exceeds. Versions before 0.3.0 stored none by default, which counts as `admin`. */
   owner: z.string().optional(),
   /** It has the permissions of its owner. */
   personal: z.boolean().optional(),
@@ -122,6 +122,12 @@ export function tokenStore(store: Store, db: SqlDatabase, now: () => number = Da
       await records.put(id, stored)
       keep(id, stored)
       return { token: toApi(id, stored), secret }
+    },
+
+    withoutOwner: (): ApiToken[] => [...tokens].flatMap(([id, stored]) => (stored.owner ? [] : toApi(id, stored))),
+
+    async setOwner(id: string, owner: string): Promise<void> {
+      await records.change(id, found => found && { ...found.value, owner })
     },
 
     async delete(id: string): Promise<void> {

@@ -25,7 +25,7 @@ const Stored = z.strictObject({
   external: z.strictObject({ source: z.enum(EXTERNAL_SOURCES), issuer: z.string(), subject: z.string() }).optional(),
   /** At the other service, as of the last login, in the form of `plainGroup`. */
   groups: z.array(z.string()).optional(),
-  /** The user may have lost the role. Their tokens are suspended until their next login. */
+  /** The user may have lost the role. Their tokens are suspended until their provider confirms it. */
   isSuspended: z.boolean().optional(),
   /** The name is not the one that the other service has for this user, so it may be that of another user there. */
   hasSubstituteName: z.boolean().optional(),

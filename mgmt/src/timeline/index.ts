@@ -133,7 +133,7 @@ export function timelineFeature({ core, hostDb, hostName: ownName, consumerNamed
   }
 
   return {
-    service: { nameOf, record: recorder.request },
+    service: { nameOf, record: recorder.request, deedsOf: timeline.deedsOf },
     routes: [
       timelineRoutes(timeline, verification, retention),
       chainRoutes({ held: timeline.held, keep, check: verification.check, compare: chains.compare }),

@@ -1,3 +1,4 @@
+import type { Deed } from '../auth/token-creators.rules.ts'
 import { ApiError } from '../core/api/errors.ts'
 import { decodePageToken, encodePageToken } from '../core/api/page.ts'
 import type { MemberPort } from '../core/api/peers.ts'
@@ -72,6 +73,20 @@ export function createTimelineService({ hostId, peers, search, alerts }: Parts) 
         raised.map(entry => ({ entry })),
       )
       return { items: found.map(({ entry }) => entry), gaps, ...(nextPage && { nextPage }) }
+    },
+
+    /** The successful requests for an action on the hosts that respond, and in their copies. Oldest first. */
+    async deedsOf(action: string): Promise<Deed[]> {
+      const query = { kind: 'audit', status: 'succeeded', search: action, detail: DETAIL.internal, limit: EXPORT_PAGE }
+      const deeds: Deed[] = []
+      let pageToken: string | undefined
+      do {
+        const { found, nextPage } = await gather({ ...query, ...(pageToken && { pageToken }) })
+        for (const { at, user, objects, request } of found.map(({ entry }) => entry))
+          if (request?.action === action && user !== null) deeds.push({ at, who: user, name: objects[0]?.name })
+        pageToken = nextPage
+      } while (pageToken !== undefined)
+      return deeds.reverse()
     },
 
     /** All matching audit records, newest first, page by page. `gaps` are those of the first page. */

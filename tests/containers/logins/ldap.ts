@@ -1,14 +1,21 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { ApiClient } from '../../lib/api.ts'
 import { BASE, DIRECTORY_PASSWORD, startOpenLdap } from '../../lib/identity/openldap.ts'
 import { startDomainController } from '../../lib/identity/samba.ts'
 import { PASSWORD, type StageContext } from '../../system/context.ts'
 import { logIn, ROUTER, statusOfVms } from './users.ts'
 
 const SETTINGS = '/api/v1/settings/ldap'
+const SOON = { timeout: 30_000, interval: 200 }
 const BEGIN_TOTP = '/api/v1/account/two-factor/actions/begin-totp'
 
 export function ldapStage(context: StageContext): void {
   const as = (username: string, password = DIRECTORY_PASSWORD) => logIn(context.api, { username, password })
+  /** Resolves with a function that uses the token. */
+  const newToken = async (api: ApiClient) => {
+    const { secret } = await api.post<{ secret: string }>('/api/v1/account/tokens', { name: 'script' })
+    return async () => (await api.call('GET', '/api/v1/vms', { headers: { authorization: `Bearer ${secret}` } })).status
+  }
 
   describe('with OpenLDAP', () => {
     let first: Awaited<ReturnType<typeof startOpenLdap>>
@@ -98,6 +105,22 @@ dn: cn=staff,${BASE}\nchangetype: modify\nreplace: memberUid\nmemberUid: kenneth
       expect(await api.post(BEGIN_TOTP, { password: DIRECTORY_PASSWORD })).toHaveProperty('secret')
     })
 
+    it('a token and a session end when their user loses the group in the directory, and the token returns with it', async () => {
+      const { api } = await as('kenneth')
+      const statusOfToken = await newToken(api)
+      const setMember = async (uid: string) => {
+        await first.modify(`dn: cn=staff,${BASE}\nchangetype: modify\nreplace: memberUid\nmemberUid: ${uid}\n`)
+        // Saving the same settings only brings the next check forward.
+        await save()
+      }
+      expect(await statusOfToken()).toBe(200)
+      await setMember('another')
+      await expect.poll(statusOfToken, SOON).toBe(401)
+      expect(await statusOfVms(api)).toBe(401)
+      await setMember('kenneth')
+      await expect.poll(statusOfToken, SOON).toBe(200)
+    })
+
     it('the next server takes over; without any, local users still log in', async () => {
       const other = await startOpenLdap()
       const servers = [other, first].map(({ tlsPort }) => `ldaps://${ROUTER}:${tlsPort}`)
@@ -124,11 +147,17 @@ dn: cn=staff,${BASE}\nchangetype: modify\nreplace: memberUid\nmemberUid: kenneth
       await controller.tool('group', 'addmembers', group, member)
     }
     const groups = [{ group: 'VM Admins', role: 'administrator' }]
-    await context.api.change('PUT', SETTINGS, { enabled: true, servers: [ROUTER], groups, ...controller.settings })
+    const save = () =>
+      context.api.change('PUT', SETTINGS, { enabled: true, servers: [ROUTER], groups, ...controller.settings })
+    await save()
     for (const name of ['jdoe', 'CORP\\JDoe', 'jdoe@corp.example'])
       expect((await as(name)).body).toMatchObject({ username: 'jdoe', role: 'administrator' })
     expect(await (await as('jdoe')).api.post(BEGIN_TOTP, { password: DIRECTORY_PASSWORD })).toHaveProperty('secret')
+    const statusOfToken = await newToken((await as('jdoe')).api)
+    expect(await statusOfToken()).toBe(200)
     await controller.tool('user', 'disable', 'jdoe')
+    await save()
+    await expect.poll(statusOfToken, SOON).toBe(401)
     expect((await as('jdoe')).status).toBe(401)
   })
 }

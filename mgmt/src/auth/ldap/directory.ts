@@ -8,6 +8,7 @@ export interface DirectoryUser {
   /** As POSIX groups list the user. */
   uids: string[]
   fullName: string
+  isDisabled: boolean
 }
 
 export interface Group {

@@ -3,9 +3,9 @@ import { ApiError } from '../../core/api/errors.ts'
 import { invalidField } from '../../core/api/invalid-field.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import type { Store } from '../../core/store/store.ts'
-import { admit, endSessionsOf } from '../admission.ts'
+import { admit, endSessionsOf, suspend } from '../admission.ts'
 import { checkCa } from '../check-ca.ts'
-import { roleOfGroups, rolesAtRisk } from '../external.rules.ts'
+import { type ExternalUser, roleOfGroups, rolesAtRisk } from '../external.rules.ts'
 import { type SettingsStore, settingsStore } from '../settings.store.ts'
 import type { UserStore } from '../user.store.ts'
 import type { Directory, Group, OnServer } from './directory.ts'
@@ -41,6 +41,8 @@ const aliasesOf = (groups: Group[]): string[] => [
   ...groups.flatMap(({ names }) => names).filter(name => !name.includes('=')),
   ...groups.map(({ dn }) => dn),
 ]
+
+const admissionBy = (rules: LdapConfig) => ({ source: 'ldap', rules, settings: 'Settings → LDAP' }) as const
 
 /** Another server must not get the stored password. */
 const keepsPassword = (current: LdapConfig, { servers, ca, bindDn }: Omit<LdapConfig, 'bindPassword'>) =>
@@ -137,7 +139,7 @@ export function createLdapService(
             `No user below ${config.baseDn} is named "${typed}"${config.userFilter ? ' and matches the user filter' : ''}, or several are.`,
           )
         const groups = await directory.groupsOf(user)
-        const role = roleOfGroups(aliasesOf(groups), config) ?? null
+        const role = user.isDisabled ? null : (roleOfGroups(aliasesOf(groups), config) ?? null)
         return { dn: user.dn, fullName: user.fullName, groups: groups.map(({ dn }) => dn), role }
       })
     },
@@ -147,7 +149,7 @@ export function createLdapService(
       if (!config.enabled || typed === '') return undefined
       const user = await onAnyServer(config, async directory => {
         const found = await directory.userNamed(typed)
-        if (found === undefined) return undefined
+        if (found === undefined || found.isDisabled) return undefined
         // Before the bind, because users often cannot read groups themselves.
         const groups = aliasesOf(await directory.groupsOf(found))
         return (await directory.binds(found.dn, password)) ? { ...found, issuer: ISSUER, groups } : undefined
@@ -156,7 +158,37 @@ export function createLdapService(
       const latest = store.current()
       if (!latest.enabled || rolesAtRisk(config, latest, ORIGIN).length > 0)
         throw new ApiError('forbidden', 'The LDAP settings were changed during this login. Log in again.')
-      return await admit(users, user, { source: 'ldap', rules: latest, settings: 'Settings → LDAP' })
+      return await admit(users, user, admissionBy(latest))
+    },
+
+    isOn: (): boolean => store.current().enabled,
+    onChange: store.onChange,
+
+    /** Gives these users the role and the groups that a login would, and suspends those who could not log in. */
+    async refresh(names: ReadonlySet<string>): Promise<void> {
+      const config = store.current()
+      const subjects = users
+        .list()
+        .flatMap(([name, { external }]) =>
+          names.has(name) && external?.source === 'ldap' ? { name, ...external } : [],
+        )
+      if (subjects.length === 0) return
+      const entries = await onAnyServer(config, async directory => {
+        const found = new Map<string, ExternalUser>()
+        for (const { subject } of subjects) {
+          const user = await directory.userWithSubject(subject)
+          if (user === undefined || user.isDisabled) continue
+          found.set(subject, { ...user, issuer: ISSUER, groups: aliasesOf(await directory.groupsOf(user)) })
+        }
+        return found
+      })
+      for (const { name, subject } of subjects) {
+        const [user, entry] = [users.find(name), entries.get(subject)]
+        // Other settings cause another run, and a user who was deleted must not come back.
+        if (store.current() !== config || user?.external?.subject !== subject) continue
+        if (entry && roleOfGroups(entry.groups, config)) await admit(users, entry, admissionBy(config))
+        else if (!user.isSuspended) await suspend(users, name)
+      }
     },
 
     async verify(subject: string, password: string): Promise<boolean> {

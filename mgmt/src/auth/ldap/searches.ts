@@ -2,6 +2,7 @@ import { type Client, type Entry, type Filter, FilterParser, InvalidDNSyntaxErro
 import { ApiError } from '../../core/api/errors.ts'
 import { componentsOf, domainOf } from '../dn.rules.ts'
 import { withoutDomain } from '../user.rules.ts'
+import { ACCOUNT_STATUS, isDisabled } from './account.rules.ts'
 import type { DirectoryUser } from './directory.ts'
 import { allOf, anyOf, equals, IDS, not, subjectOf, textsOf, withSubject } from './entries.ts'
 import type { LdapConfig } from './ldap.schema.ts'
@@ -33,7 +34,16 @@ async function candidates(client: Client, config: LdapConfig, filter: Filter): P
       ...(isAd ? [equals('objectClass', 'user'), not(equals('objectClass', 'computer'))] : []),
       ...(config.userFilter ? [parseFilter(config.userFilter)] : []),
     ]),
-    attributes: [...new Set([...IDS, ...nameAttributes(config), isAd ? PRINCIPAL_NAME : 'uid', 'displayName', 'cn'])],
+    attributes: [
+      ...new Set([
+        ...IDS,
+        ...ACCOUNT_STATUS,
+        ...nameAttributes(config),
+        isAd ? PRINCIPAL_NAME : 'uid',
+        'displayName',
+        'cn',
+      ]),
+    ],
     explicitBufferAttributes: IDS,
     sizeLimit: MAX_CANDIDATES,
   })
@@ -49,7 +59,8 @@ function onlyUser(config: LdapConfig, [entry, another]: Entry[]): DirectoryUser 
   const [fullName = ''] = textsOf(entry, ['displayName', 'cn'])
   const implicitUpn = textsOf(entry, ['sAMAccountName']).map(name => `${name}@${domainOf(entry.dn)}`)
   const names = [...textsOf(entry, nameAttributes(config)), ...implicitUpn]
-  return { dn: entry.dn, subject, names, uids: textsOf(entry, ['uid']), fullName }
+  const status = { isDisabled: isDisabled(attribute => textsOf(entry, [attribute])[0], Date.now()) }
+  return { dn: entry.dn, subject, names, uids: textsOf(entry, ['uid']), fullName, ...status }
 }
 
 /** `domain` is a NetBIOS name, which is usually the first label of the DNS name, or the DNS name itself. */

@@ -61,7 +61,7 @@ type Props = { isPersonal: boolean; onClose: () => void }
 
 function Form({ isPersonal, onClose, onCreated }: Props & { onCreated: (created: Created) => void }) {
   const [name, setName] = useState('')
-  const [role, setRole] = useState<Role>('operator')
+  const [role, setRole] = useState<Role>('none')
   const [lifetime, setLifetime] = useState<Lifetime>('90')
   const [password, setPassword] = useState('')
   const { username = ADMINISTRATOR, needsPasswordForTokens = false } = useSession() ?? {}
@@ -74,7 +74,7 @@ function Form({ isPersonal, onClose, onCreated }: Props & { onCreated: (created:
       if (isPersonal) return api('POST', '/account/tokens', { body: { ...common, expiresInDays: Number(lifetime) } })
       const expiresInDays = lifetime === 'never' ? null : Number(lifetime)
       return api('POST', '/tokens', {
-        body: { ...common, role, expiresInDays, ...(owner !== ADMINISTRATOR && { owner }) },
+        body: { ...common, role, expiresInDays, ...(owner !== username && { owner }) },
       })
     },
     refresh: [['tokens']],

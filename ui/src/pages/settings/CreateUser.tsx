@@ -15,7 +15,7 @@ import { ROLES } from './roles.ts'
 export function CreateUser({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState('')
   const [fullName, setFullName] = useState('')
-  const [role, setRole] = useState<Role>('operator')
+  const [role, setRole] = useState<Role>('none')
   const [password, setPassword] = useState('')
   const [repeated, setRepeated] = useState('')
   const create = useAction({
