@@ -35,7 +35,8 @@ export function storageFeature(
   const openPool = sim?.openPool ?? openRealPool({ poolDir: config.poolDir })
   const addresses = () => ports.hosts.get(core.hostId).host.state.addresses
   const others = poolPeers(() => ports.peers)
-  const peers = { ...others, disksOf: (id: string) => (id === core.hostId ? ports.disks.list(id) : others.disksOf(id)) }
+  const disksOf = (hostId: string) => (core.owns({ hostId }) ? ports.disks.list(hostId) : others.disksOf(hostId))
+  const peers = { ...others, disksOf }
   const encryption = {
     driver: createLinuxEncryption(join(config.stateDir, 'pool-headers')),
     keys: hostKeysIn(join(config.stateDir, 'pool-keys')),

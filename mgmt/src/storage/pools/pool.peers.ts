@@ -17,7 +17,7 @@ export interface PoolPeers {
   contentsOf(hostId: string): Promise<string[]>
   /** The ids of the volumes of a host's VMs that are not off. Throws `unavailable`. */
   openVolumesOf(hostId: string): Promise<string[]>
-  /** Asks another host to add its own disks. */
+  /** Asks another host to add its own disks. Whether they may be of another type was decided for all hosts together. */
   addDisks(hostId: string, poolId: string, disks: readonly string[], task: PoolTask): Promise<void>
 }
 
@@ -74,6 +74,6 @@ export const poolPeers = (peers: () => MemberPort): PoolPeers => ({
   async addDisks(hostId, poolId, disks, task) {
     const path = `/api/v1/hosts/${hostId}/pools/${poolId}/actions/add-disks`
     await pollUntil(() => responds(peers(), hostId), { ...BUSY, signal: task.signal })
-    await runOnPeer(peers(), hostId, { path, body: { disks } }, task)
+    await runOnPeer(peers(), hostId, { path, body: { disks, allowMixedDisks: true } }, task)
   },
 })
