@@ -191,7 +191,7 @@ describe('commands', () => {
     ['vm strat shop', 2, 'Did you mean start?'],
     ['vm create x --disk lots', 2, 'not a size'],
     ['vm create x --cpus 0', 2, 'cpus'],
-    ['vm delete shop', 2, 'and its disks: shop? Add --yes'],
+    ['vm delete shop', 2, 'created for it: shop? Add --yes'],
     ['vm disk remove shop .. --yes', 2, 'not a name'],
     ['host time set missing --time-zone UTC', 3, 'missing'],
     ['vm create shop', 5, 'shop'],

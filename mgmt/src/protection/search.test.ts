@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { isDeepStrictEqual } from 'node:util'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import {
   type ApiDocument,
   BASE,
@@ -213,9 +214,14 @@ async function send(method: string, path: string, { query, body }: Variant) {
   return { error, after: await observe(t.api) }
 }
 
+const changesSince = (before: Observation, now: Observation): string[] =>
+  (Object.keys(before) as (keyof Observation)[])
+    .filter(part => !isDeepStrictEqual(before[part], now[part]))
+    .map(part => `${part} from ${JSON.stringify(before[part])} to ${JSON.stringify(now[part])}`)
+
 /** Deletes what a request has added or changed, and builds what is missing then. */
 async function rebuild(now: Observation): Promise<void> {
-  if (JSON.stringify(now) === JSON.stringify(start)) return
+  if (changesSince(start, now).length === 0) return
   for (const path of now.paths.filter(each => !start.paths.includes(each) && !each.startsWith('/v')))
     await t.api.send('DELETE', `${path}?${ANY_LOSS}`)
   for (const [name, { facts }] of Object.entries(now.vms)) {
@@ -229,9 +235,14 @@ async function rebuild(now: Observation): Promise<void> {
   if (!['/replications/named', '/standby-vms/named'].every(each => now.paths.includes(each)))
     for (const list of ['replications', 'standby-vms']) await t.api.send('DELETE', `/${list}/named`)
   await t.build()
-  for (const { id, state } of (await t.api.get('/volumes')).items)
-    if (state.attachedTo === null) await request('DELETE', `/volumes/${id}`)
-  start = await observe(t.api)
+  // Deleted volumes leave the list with a delay. One remains for each VM, and one for the replica.
+  const isTidy = async () => {
+    for (const { id, state } of (await t.api.get('/volumes')).items)
+      if (state.attachedTo === null) await request('DELETE', `/volumes/${id}`)
+    start = await observe(t.api)
+    expect(Object.keys(start.volumes)).toHaveLength(SUBJECTS.length + 1)
+  }
+  await vi.waitFor(isTidy, { interval: 10, timeout: 20_000 })
   expect(Object.values(start.vms).map(({ protections }) => protections)).toEqual(PROTECTIONS)
 }
 
@@ -258,7 +269,8 @@ test('no request takes anything away unasked, and each refusal can be accepted w
     let { error, after } = await send(method, path, variant)
     let allowed = NAMED.flatMap(([pattern, kinds]) => (pattern.test(what) ? kinds : []))
     if (error?.code === 'would_lose' && error.details) {
-      if (JSON.stringify(after) !== JSON.stringify(start)) faults.push(`${what}: its refusal has changed something`)
+      const changed = changesSince(start, after)
+      if (changed.length > 0) faults.push(`${what}: its refusal has changed ${changed.join('; ')}`)
       const { ticket, losses } = error.details
       const kinds: string[] = losses.map(({ kind }: { kind: string }) => kind)
       if (!IS_FULL && kinds.every(kind => refusals.has(`${operationId} ${kind}`))) return true
@@ -296,7 +308,7 @@ test('no request takes anything away unasked, and each refusal can be accepted w
     }
   }
 
-  expect.soft(faults).toEqual([])
+  expect.soft(faults, faults.join('\n')).toEqual([])
   expect.soft(ordered.map(each => each.operation.operationId).filter(id => !carriedOut.has(id))).toEqual([])
   // The search has reached each early call.
   if (process.env.ONLY === undefined) expect(REFUSALS.filter(each => !refusals.has(each))).toEqual([])

@@ -31,7 +31,7 @@ export const VM_OPERATIONS: Record<string, Operation> = {
   },
   migrateVm({ isOn, options: { live, shutDown, start }, ids }) {
     const body = { hostId: ids.otherHost }
-    if (isOn && live) return [['migrateRunning'], body]
+    if (isOn && (live ?? !shutDown)) return [['migrateRunning'], body]
     if (isOn && shutDown) return [['shutdown', 'migrate', 'start'], body]
     return [start ? ['migrate', 'start'] : ['migrate'], body]
   },

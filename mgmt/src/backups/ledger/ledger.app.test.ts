@@ -120,7 +120,7 @@ describe('a backup that vanishes is missed', () => {
     await backUp('retired')
     await deleteVm('retired')
     await vanish(older)
-    expect(await alertsAfterListing()).toEqual([MISSING])
+    expect(await alertsAfterListing()).toEqual(['Backup job retired backs up nothing', MISSING])
   })
 
   it('when an earlier attempt to delete it has failed', async () => {

@@ -107,7 +107,8 @@ test('summary, lease and preview follow a change that is not in the record of th
     ),
   ]
   for (const to of [local?.id, poolId]) {
-    const moved = await bravo.run('POST', `/volumes/${config.disks[0]?.volumeId}/actions/move`, { poolId: to })
+    const move = `/volumes/${config.disks[0]?.volumeId}/actions/move?acceptLoss=failover`
+    const moved = await bravo.run('POST', move, { poolId: to })
     expect(moved).toMatchObject({ error: null })
     await expect.poll(verdicts, { ...SOON, timeout: 25_000 }).toEqual(Array(3).fill(to === poolId))
   }

@@ -11,6 +11,7 @@ import { clusterTools } from '../../testing/etcd.ts'
 import { recordKey } from '../../testing/keys.ts'
 import { type LocalHost, startHost } from '../../testing/local-hosts.ts'
 import { freeClusterPorts } from '../../testing/ports.ts'
+import { forcedQuorumRecord } from '../membership/forced-quorum.kind.ts'
 import { continueAlone } from '../membership/forming.ts'
 import { ownEndpoint } from '../membership/member.addresses.ts'
 import { followSuccessor } from '../membership/returning.ts'
@@ -95,9 +96,11 @@ test('the keys of pools and the firmware of arriving VMs go where these go', asy
   expect(await keysOn(bravo)).toEqual(all)
   expect((await statesOn(bravo)).sort()).toEqual([onAlpha, onBravo].sort())
 
-  // As if bravo had not heard of the last changes: alpha brings what belongs to its own VM.
+  // As if bravo had not heard of the last changes: alpha brings what belongs to its own VM. Without the record of the
+  // forced quorum, that is not taken for a deletion.
   const { store, current } = bravo.local
-  await store.commit([recordKey('vms', onAlpha), keyOf(migrationRecord, onAlpha)].map(key => ({ op: 'delete', key })))
+  const unheard = [recordKey('vms', onAlpha), keyOf(migrationRecord, onAlpha), keyOf(forcedQuorumRecord)]
+  await store.commit(unheard.map(key => ({ op: 'delete', key })))
   const { generation = 0 } = current?.membership ?? {}
   const endpoint = ownEndpoint({ id: bravo.local.hostId, ...bravo.self })
   await followSuccessor(alpha.local, 'alpha', { generation, endpoint })

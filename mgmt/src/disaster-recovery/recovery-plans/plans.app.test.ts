@@ -80,6 +80,7 @@ it('migrates a VM to the other site', async () => {
 it('reports the VMs that could not fail over, and refuses a planned failover before it locks them', async () => {
   const { hq, dr } = sites
   await sites.protect('office', 'large', 'twin')
+  await hq.api.send('PUT', '/settings/memory', { limitPercent: null })
   await hq.api.send('PATCH', '/vms/large', { memoryMiB: 500 * 1024 })
   await done(hq, '/replications/large/actions/run')
   await dr.api.createVm({ name: 'twin' })

@@ -64,7 +64,7 @@ describe('power', () => {
     const wrong = await send('POST', url, admin, { confirmName: 'bravo' })
     expect([wrong.statusCode, wrong.json().code]).toEqual([400, 'invalid_request'])
     expect(wrong.json().message).toMatch(/confirm with its name: alpha$/)
-    for (const body of [{}, { confirmName: 7 }, { confirmName: 'alpha', force: true }]) {
+    for (const body of [{}, { confirmName: 7 }, { confirmName: 'alpha', quickly: true }]) {
       expect((await send('POST', url, admin, body)).statusCode).toBe(400)
     }
     expect((await hosts())[0]?.state.status).toBe('online')

@@ -111,6 +111,7 @@ describe.each(['take', 'revert'] as const)(
       const config = { ...base, title: 'cut', parentId: id, disks, take: moves }
       // The firmware state of the snapshot has stayed on the failed host.
       await storage.layers.removeState(id)
+      await deleteSavedFirmware(vm.cluster)
       return async () =>
         kind === 'take'
           ? await records.create({ name: 'snapshot', phase: 'creating', hostId: host.id, config })

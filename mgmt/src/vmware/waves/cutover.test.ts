@@ -67,7 +67,7 @@ describe('the check before the downtime', () => {
     await t.vmware.removeSnapshots(first.facts.ref, 'backup', signal)
     expect((await wave.ask('check-cutover')).vms).toMatchObject([
       { method: 'stream', warnings: [] },
-      { warnings: [expect.stringMatching(/memory/)] },
+      { obstacles: [expect.stringMatching(/memory budget/)] },
     ])
   })
 
