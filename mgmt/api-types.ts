@@ -5272,19 +5272,6 @@ export type ReceiveVmMetricsRequest = {
   }>
 }
 
-export type ReceiveVolumeLayerResponse = {
-  file: VolumeFile
-}
-
-export type ReceiveVolumeResponse = {
-  file: {
-    path: string
-    format: 'qcow2' | 'raw'
-  }
-  sizeBytes: number
-  provisioning?: Provisioning | undefined
-}
-
 export type ReclaimedMemory = {
   /** saved by KSM */
   ksmMiB: number
@@ -9140,11 +9127,6 @@ export type VolumeCreate = {
   imageId?: string | null | undefined
   description?: string | undefined
   provisioning?: Provisioning | undefined
-}
-
-export type VolumeFile = {
-  path: string
-  format: 'qcow2' | 'raw'
 }
 
 export type VolumeImport = {
@@ -14359,36 +14341,6 @@ export interface Operations {
       }
       response: PoolFencing
       etag: true
-    }
-    '/pools/{id}/volumes/{volumeId}': {
-      request: {
-        params: {
-          id: string
-          volumeId: string
-        }
-        query?: {
-          fillBytes?: number | undefined
-          acceptLoss?: string | undefined
-        }
-        body: Blob
-      }
-      response: ReceiveVolumeResponse
-    }
-    '/pools/{id}/volumes/{volumeId}/layers': {
-      request: {
-        params: {
-          id: string
-          volumeId: string
-        }
-        query: {
-          base?: string | undefined
-          totalBytes?: number | undefined
-          role: 'backing' | 'current'
-          acceptLoss?: string | undefined
-        }
-        body: Blob
-      }
-      response: ReceiveVolumeLayerResponse
     }
     '/prices': {
       request: {

@@ -1,14 +1,7 @@
 import type { AccountsPort } from './auth/accounts.port.ts'
 import type { SetupPort } from './auth/setup.port.ts'
 import type { CatalogPort, RepositoryPort } from './backups/repository.port.ts'
-import type {
-  ClusterPort,
-  ContactPort,
-  NeighbourPort,
-  PeerPort,
-  StreamPort,
-  SuccessorPort,
-} from './cluster/cluster.port.ts'
+import type { ClusterPort, ContactPort, NeighbourPort, StreamPort, SuccessorPort } from './cluster/cluster.port.ts'
 import type { ProtectionPort } from './cluster/failover/protection.port.ts'
 import type { Levels } from './cluster/level/levels.ts'
 import type { LocalMember } from './cluster/membership/local-member.ts'
@@ -141,7 +134,7 @@ export interface Ports {
   readonly rolling: RollingPort
   readonly cluster: ClusterPort & SuccessorPort
   readonly placement: PlacementPort & ClusterLoadPort
-  readonly peers: PeerPort & MemberPort & StreamPort & ContactPort
+  readonly peers: MemberPort & StreamPort & ContactPort
   readonly sites: SitesPort
   readonly repositories: RepositoryPort
   readonly backupCatalog: CatalogPort

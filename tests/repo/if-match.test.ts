@@ -8,7 +8,7 @@ const document: Document = JSON.parse(textOf('mgmt/openapi.json'))
 
 /** Operations that cannot overwrite what another user has set. */
 const WITHOUT = {
-  'it transfers data': ['appendUpload', 'receiveVolume', 'receiveVolumeLayer', 'receiveVmMetrics', 'writeGuestFile'],
+  'it transfers data': ['appendUpload', 'receiveVmMetrics', 'writeGuestFile'],
   'it ends something temporary': [
     ...['logOut', 'endSession', 'cancelUpload', 'deleteExport', 'closeFileRestore', 'deleteSupportBundle'],
     ...['discardUpdateBundle', 'discardRollingRestart', 'deleteNetworkBootMachine'],

@@ -1,4 +1,4 @@
-import type { Duplex, Readable } from 'node:stream'
+import type { Duplex } from 'node:stream'
 import type { Cluster } from './cluster.schema.ts'
 
 /** This host's cluster. */
@@ -16,15 +16,6 @@ export interface SuccessorPort {
 /** Known hosts: those of the cluster of this host, and others on the network. */
 export interface NeighbourPort {
   hostsAround(): Promise<{ id: string; name: string; isRunning: boolean; isMember: boolean }[]>
-}
-
-/** The other hosts of the cluster. */
-export interface PeerPort {
-  /**
-   * Sends `length` bytes with PUT, as this host, over the migration network. Returns the response, or throws the error of
-   * the other host.
-   */
-  send(hostId: string, path: string, body: Readable, length: number, signal: AbortSignal): Promise<unknown>
 }
 
 export interface ContactPort {

@@ -258,16 +258,6 @@ export interface PoolDriver extends VolumeDriver {
     format: 'qcow2' | 'vmdk',
     options: ConvertOptions,
   ): Promise<{ virtualSizeBytes: number; sha256?: string | undefined; key?: Buffer }>
-  /**
-   * Copies a layer that no VM writes to into the new upload `fileId`, which refers to no other file. With its backing
-   * file as `base`, only its own data is copied; otherwise all that it reads.
-   */
-  packLayer(layer: Layer, fileId: string, options: ConvertOptions): Promise<void>
-  /**
-   * Creates a layer of a volume from such an upload, which is changed. `base` must have the content of the original's.
-   * Throws `verification_failed` for other files.
-   */
-  unpackLayer(fileId: string, layer: Layer, signal: AbortSignal, provisioning?: Provisioning): Promise<void>
   /** Creates an empty layer of a volume. Only one without a `base` can be thick. */
   createLayer(layer: Layer, sizeBytes: number, signal: AbortSignal, provisioning?: Provisioning): Promise<void>
   /** The bytes from `first` to `last`. */

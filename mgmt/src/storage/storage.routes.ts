@@ -3,7 +3,6 @@ import { downloadRoutes } from './download/download.routes.ts'
 import { encryptionRoutes } from './encryption/encryption.routes.ts'
 import { exportRoutes } from './export/export.routes.ts'
 import { imageRoutes } from './images/image.routes.ts'
-import { volumeTransferRoutes } from './migration/volume.transfer.routes.ts'
 import { poolMirrorRoutes } from './mirrors/mirror.routes.ts'
 import { poolClusterRoutes } from './pools/pool.cluster.routes.ts'
 import { poolRoutes } from './pools/pool.routes.ts'
@@ -20,7 +19,6 @@ export function storageRoutes(service: StorageService): Routes {
     await poolMirrorRoutes(service.mirrors)(api)
     await imageRoutes(service)(api)
     await volumeRoutes(service)(api)
-    await volumeTransferRoutes(service.transfers)(api)
     await uploadRoutes(service.uploads)(api)
     await downloadRoutes(service.downloads)(api)
     await exportRoutes(service.exports)(api)

@@ -1,3 +1,4 @@
+import type { StreamPort } from '../cluster/cluster.port.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core, Service } from '../core/api/ports.ts'
 import type { WithoutHost } from '../core/api/silent-host.ts'
@@ -15,7 +16,6 @@ import type { ImagePeers } from './images/image.peers.ts'
 import { createImageService, type ImageService } from './images/image.service.ts'
 import type { LinkDriver } from './migration/link.driver.ts'
 import { TRANSFER_PREFIX } from './migration/transfer.rules.ts'
-import type { Peers } from './migration/transfer.send.ts'
 import { noteCurrentFile } from './migration/volume.current.ts'
 import { createVolumeMoves } from './migration/volume.move.ts'
 import { createVolumeTransfers, type VolumeTransfers } from './migration/volume.transfer.ts'
@@ -92,7 +92,7 @@ export interface StorageDrivers extends PoolDrivers {
 export function createStorageService(
   parent: Core,
   drivers: StorageDrivers,
-  ports: { readonly usage: StorageUsagePort; readonly imports: ImportPort; readonly peers?: Peers },
+  ports: { readonly usage: StorageUsagePort; readonly imports: ImportPort; readonly peers?: StreamPort },
   now: () => number = Date.now,
 ): StorageService {
   const core = { ...parent, workers: parent.workers.group() }

@@ -1,12 +1,10 @@
 import { join } from 'node:path'
 import { expect } from 'vitest'
-import { ApiError } from '../core/api/errors.ts'
 import { keyOf } from '../core/kinds/keys.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import type { Store } from '../core/store/store.ts'
 import { memberRecord } from '../model/members/member.kind.ts'
 import { createSimPool } from '../storage/driver/pool.driver.sim.ts'
-import { LayerHeader, TRANSFER_PREFIX } from '../storage/migration/transfer.rules.ts'
 import type { PoolDriver } from '../storage/storage.driver.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
 import { storageRecords } from '../storage/storage.store.ts'
@@ -18,13 +16,11 @@ import { type TestVmsOptions, testVms } from './vms.ts'
 
 /** All methods except those that create, copy and delete. */
 const READS_OF_POOLS =
-  /^(?!(createVolume|createLayer|serveVolume|copyToVolume|deleteVolume|packDisk|packLayer|unpackLayer|appendUpload|deleteUpload)$)/
+  /^(?!(createVolume|createLayer|serveVolume|copyToVolume|deleteVolume|packDisk|appendUpload|deleteUpload)$)/
 
 interface TwoHostsOptions {
   isItsPool?: boolean
   ownHostStore?: boolean
-  /** The second host only takes packed files, as release 0b6b8113 does. */
-  isTargetOld?: boolean
   wrapStoreOfA?: (store: Store) => Store
   /** Further options of each host. */
   a?: TestVmsOptions
@@ -38,7 +34,7 @@ interface TwoHostsOptions {
 export async function twoHosts(
   dying: 'old' | 'new',
   death: ReturnType<typeof deathAt>,
-  { isItsPool = false, ownHostStore = false, isTargetOld = false, ...more }: TwoHostsOptions = {},
+  { isItsPool = false, ownHostStore = false, ...more }: TwoHostsOptions = {},
 ) {
   const { wrapStoreOfA = store => store, a: ofA, b: ofB } = more
   const first = testCore()
@@ -83,19 +79,6 @@ export async function twoHosts(
   const a = await testVms({
     ...options(dying === 'old'),
     ...(dying === 'old' ? killable(core) : { core, streams: streams.of(core.hostId) }),
-    peers: {
-      async send(_hostId, path, body, length) {
-        const { pathname, searchParams } = new URL(path, 'http://peer')
-        const [, , , , toPoolId = '', , volumeId = '', layers] = pathname.split('/')
-        const { receive, receiveLayer } = b.storage.transfers
-        const received: Promise<unknown> = layers
-          ? receiveLayer(toPoolId, volumeId, length, body, LayerHeader.parse(Object.fromEntries(searchParams)))
-          : receive(toPoolId, volumeId, length, body, Number(searchParams.get('fillBytes')))
-        if (dying === 'old') return await received
-        const broken = death.died.then(() => Promise.reject(new ApiError('unavailable', 'The host does not respond.')))
-        return await Promise.race([received, broken])
-      },
-    },
     otherHost: async ({ config: { disks }, snapshots = [] }, to) => ({
       id: other.hostId,
       name: 'bravo',
@@ -110,10 +93,8 @@ export async function twoHosts(
   const b = await testVms({
     ...options(dying === 'new'),
     ...(dying === 'new' ? killable(other) : { core: other, streams: streams.of(other.hostId) }),
-    peers: { send: () => expect.fail('nothing is sent back') },
     ...ofB,
   })
-  if (isTargetOld) streams.of(other.hostId).serveStreams(stream => stream.destroy(), TRANSFER_PREFIX)
   void death.died.then(() => streams.cut(dying === 'old' ? core.hostId : other.hostId))
   return { a, b, store, poolId }
 }

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { PeerPort, StreamPort } from '../cluster/cluster.port.ts'
+import type { StreamPort } from '../cluster/cluster.port.ts'
 import { ApiError, notFound } from '../core/api/errors.ts'
 import type { Core } from '../core/api/ports.ts'
 import { openHostDatabase } from '../core/store/host-database.ts'
@@ -119,7 +119,6 @@ export interface TestVmsOptions {
   protection?: VmPorts['protection']
   failoverTimes?: VmServiceOptions['failoverTimes']
   repositories?: VmServiceOptions['repositories']
-  peers?: PeerPort
   link?: LinkDriver
   /** Connections to other hosts. */
   streams?: StreamPort
@@ -158,7 +157,7 @@ export async function testVms(options: TestVmsOptions = {}) {
         get imports() {
           return connected()
         },
-        ...(options.peers && { peers: { ...options.peers, ...(streams ?? options.streams ?? noStreams) } }),
+        peers: streams ?? options.streams ?? noStreams,
       },
     )
   const storage = openStorage(core.tasks, core.store, options.wrapPool?.(pool), options.streams)

@@ -1,18 +1,15 @@
 import { readFile } from 'node:fs/promises'
-import { text } from 'node:stream/consumers'
 import { createSecureContext } from 'node:tls'
 import type { FastifyInstance } from 'fastify'
-import { ErrorBody } from '../../core/api/error-body.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { WithoutHost } from '../../core/api/silent-host.ts'
-import { BYTES } from '../../core/api/stream-body.ts'
 import type { NumberedEventHub } from '../../core/events/index.ts'
 import type { Workers } from '../../core/workers/workers.ts'
 import { commonCpuLevel } from '../../model/hardware/cpu-level.rules.ts'
 import { roleOf, standInOf } from '../../model/members/role.rules.ts'
-import type { PeerPort, StreamPort } from '../cluster.port.ts'
+import type { StreamPort } from '../cluster.port.ts'
 import { failoverStore } from '../failover/failover.store.ts'
 import type { Members } from '../membership/members.ts'
 import type { MembershipFiles } from '../membership/membership.ts'
@@ -44,7 +41,6 @@ export interface Peers
   extends Pick<PeerClient, 'request'>,
     PlacementPort,
     ClusterLoadPort,
-    PeerPort,
     StreamPort,
     Omit<MemberPort, 'request'> {
   /** Has forwarded requests see what their sender has seen. To be called before any hook that reads the store. */
@@ -208,21 +204,6 @@ export function createPeers(options: {
     },
     hostName: hostId => running?.client.nameOf(hostId) ?? (hostId === core.hostId ? options.hostName() : hostId),
     request,
-    async send(hostId, path, body, length, signal) {
-      const headers = { 'content-type': BYTES, 'content-length': length }
-      const response = await request(hostId, {
-        method: 'PUT',
-        path,
-        headers,
-        body,
-        signal,
-        paths: migrationPaths(hostId),
-      })
-      const content: unknown = JSON.parse(await text(response))
-      if (response.statusCode === 200) return content
-      const { code, message, details = {} } = ErrorBody.parse(content)
-      throw new ApiError(code, message, { details })
-    },
     async openStream(hostId, path, signal, network) {
       if (running === undefined) throw new ApiError('unavailable', ALONE)
       return await running.client.stream(hostId, path, signal, network && migrationPaths(hostId))

@@ -1,5 +1,5 @@
-import { Readable } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { readLine } from '../../core/lib/read-line.ts'
 import type { Change } from '../../host/changes/change.schema.ts'
 import { type ApiClient, apiClient } from '../../testing/api-client.ts'
 import { type TestHost, testCluster } from '../../testing/cluster.ts'
@@ -110,13 +110,13 @@ describe('the host networks of a cluster', () => {
     using paths = vi.spyOn(alpha.deps.features.hostNetworks.service, 'pathsTo')
     const sendOver = (address: string) => {
       paths.mockReturnValue([{ network: 'storage', address }])
-      const body = Readable.from([Buffer.alloc(1)])
-      return peers.send(bravo.id, '/api/v1/nothing', body, 1, AbortSignal.timeout(SOON.timeout))
+      return peers.openStream(bravo.id, '/volumes/none', AbortSignal.timeout(SOON.timeout), 'migration')
     }
     // The hosts listen on the first loopback address only.
     await expect(sendOver('127.0.0.2')).rejects.toThrow('bravo cannot be reached over the host network "storage"')
     expect(peers.contactOf(bravo.id).responds).toBe(true)
-    await expect(sendOver('127.0.0.1')).rejects.toMatchObject({ code: 'not_found' })
+    const stream = await sendOver('127.0.0.1')
+    expect(await readLine(stream).finally(() => stream.destroy())).toBe('{}')
   })
 
   it('report the paths between hosts, if they are for cluster or overlay traffic', async () => {

@@ -7,7 +7,6 @@ import { isoWith, tar } from '../../testing/files.ts'
 import { diskDescriptor, esxiDisk, vmx } from '../../testing/vmware.ts'
 import { inspectFile } from './content.rules.ts'
 import { runInspection } from './inspection.ts'
-import { emptyQcow2 } from './qcow2.rules.ts'
 
 /** Inspects a file in which only these bytes are not 0. */
 const inspect = (bytes: Buffer, sizeBytes = bytes.length) =>
@@ -36,18 +35,6 @@ describe.runIf(hasQemuImg)('files created by qemu-img', () => {
     const fine = { kind: 'disk', format: 'qcow2', virtualSizeBytes, refersToOtherFiles: false, isDirty: false }
     expect(await inspect(await make('v3.qcow2', '-f', 'qcow2'))).toEqual(fine)
     expect(await inspect(await make('v2.qcow2', '-f', 'qcow2', '-o', 'compat=0.10'))).toEqual(fine)
-  })
-
-  it.each([512, 1024 ** 3, 2 ** 46])('opens an empty qcow2 file for %i bytes', async virtualSizeBytes => {
-    const path = join(dir, 'empty.qcow2')
-    writeFileSync(path, emptyQcow2(virtualSizeBytes))
-    const { stdout } = await exec('qemu-img', ['check', '--output=json', path])
-    expect(JSON.parse(stdout)).toMatchObject({ 'check-errors': 0 })
-    expect(await inspect(readFileSync(path))).toMatchObject({
-      kind: 'disk',
-      virtualSizeBytes,
-      refersToOtherFiles: false,
-    })
   })
 
   it('detects that a qcow2 file needs other files', async () => {

@@ -87,30 +87,3 @@ export function* endsWithinData(sizeBytes: number): Inspection<boolean> {
   }
   return false
 }
-
-const CLUSTER_BITS = 16
-const CLUSTER_BYTES = 2 ** CLUSTER_BITS
-/** Each L1 entry points to an L2 table, which has 8 bytes per cluster. */
-const BYTES_PER_ENTRY = (CLUSTER_BYTES / 8) * CLUSTER_BYTES
-
-/** A complete qcow2 file without any data, for a disk of this size. */
-export function emptyQcow2(virtualSizeBytes: number): Buffer {
-  const entries = Math.ceil(virtualSizeBytes / BYTES_PER_ENTRY)
-  // Header, refcount table, refcount block and L1 table.
-  const clusters = 3 + Math.ceil((entries * 8) / CLUSTER_BYTES)
-  const file = Buffer.alloc(clusters * CLUSTER_BYTES)
-  file.write(QCOW_MARK, 'latin1')
-  file.writeUInt32BE(3, 4)
-  file.writeUInt32BE(CLUSTER_BITS, 20)
-  file.writeBigUInt64BE(BigInt(virtualSizeBytes), 24)
-  file.writeUInt32BE(entries, 36)
-  file.writeBigUInt64BE(BigInt(3 * CLUSTER_BYTES), 40)
-  file.writeBigUInt64BE(BigInt(CLUSTER_BYTES), 48)
-  file.writeUInt32BE(1, 56)
-  // Reference counts have 2^4 bits.
-  file.writeUInt32BE(4, 96)
-  file.writeUInt32BE(104, 100)
-  file.writeBigUInt64BE(BigInt(2 * CLUSTER_BYTES), CLUSTER_BYTES)
-  for (let cluster = 0; cluster < clusters; cluster++) file.writeUInt16BE(1, 2 * CLUSTER_BYTES + cluster * 2)
-  return file
-}

@@ -54,19 +54,9 @@ export async function mergeSimDisk(upper: string, lower: string): Promise<void> 
   if (content !== 0) await writeSimDisk(lower, content)
 }
 
-export async function createSimLayer({ file, base }: Layer, sizeBytes: number, lengthBytes = sizeBytes): Promise<void> {
-  await files.setLength(file.path, lengthBytes, 'wx')
+export async function createSimLayer({ file, base }: Layer, sizeBytes: number): Promise<void> {
+  await files.setLength(file.path, sizeBytes, 'wx')
   await files.writeAt(file.path, 0, layerHeader(base, sizeBytes))
-}
-
-/** Creates a layer with the content of `from` itself, or with `isFlat` of its whole chain. */
-export async function copySimLayer(
-  from: string,
-  layer: Layer,
-  { sizeBytes, lengthBytes, isFlat }: { sizeBytes: number; lengthBytes: number; isFlat: boolean },
-): Promise<void> {
-  await createSimLayer(layer, sizeBytes, lengthBytes)
-  await (isFlat ? copySimDisk : mergeSimDisk)(from, layer.file.path)
 }
 
 /** Enlarges the disk of a running VM. */

@@ -278,36 +278,6 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       return { virtualSizeBytes, ...vmdk }
     },
 
-    async packLayer({ file, base }, fileId, options) {
-      if (base === undefined) return void (await driver.packDisk(file, fileId, 'qcow2', options))
-      const path = pool.uploadPath(fileId)
-      const { virtualSizeBytes } = await qemuImg.info(file.path, file.format)
-      const percent = (done: number) => options.progress(Math.round((virtualSizeBytes * done) / 100), virtualSizeBytes)
-      await fill(path, options.signal, async signal => {
-        await qemuLayers.copyOverlay(file.path, path, base, percent, signal)
-        await qemuLayers.dropBase(path)
-      })
-    },
-
-    async unpackLayer(id, { file, base }, cancelled, provisioning) {
-      const path = pool.uploadPath(id)
-      const { format, virtualSizeBytes, refersToOtherFiles } = await driver.diskInfo(
-        { folder: 'uploads', id },
-        cancelled,
-      )
-      if (format !== 'qcow2' || refersToOtherFiles) throw refused('This is not a layer of a volume.')
-      await fill(file.path, cancelled, async signal => {
-        const isThick = provisioning === 'thick'
-        if (base === undefined)
-          return await qemuImg.convertToQcow2({ path, format, virtualSizeBytes }, file.path, () => {}, signal, {
-            isThick,
-          })
-        // Without a backing file, qemu-img would copy the gaps as zeros, which would hide the data below.
-        await qemuLayers.renameBase(path, base)
-        await qemuLayers.copyOverlay(path, file.path, base, () => {}, signal)
-      })
-    },
-
     createLayer: ({ file, base }, sizeBytes, cancelled, provisioning) =>
       fill(file.path, cancelled, signal =>
         base === undefined

@@ -8,7 +8,7 @@ import type { PoolDriver } from '../storage.driver.ts'
 import { usableBytesIn } from '../storage.rules.ts'
 import type { ImageKind } from '../storage.schema.ts'
 import { createLayerFiles } from './layer.files.ts'
-import { copySimLayer, createSimLayer, readSimDisk, simLayerTool, writeSimDisk } from './layer.sim.ts'
+import { createSimLayer, readSimDisk, simLayerTool, writeSimDisk } from './layer.sim.ts'
 import { applyRemedy } from './pool.convert.ts'
 import { createFilePool } from './pool.files.ts'
 import { chainOf } from './volume.files.ts'
@@ -192,16 +192,6 @@ export function createSimPool(options: SimPoolOptions): SimPool {
       if (content !== 0) await writeSimDisk(pool.uploadPath(fileId), content)
       const sha256 = await pool.hashUpload({ folder: 'uploads', id: fileId }, () => {}, signal)
       return { virtualSizeBytes: (await files.measure(path))?.sizeBytes ?? 0, sha256 }
-    },
-    async packLayer({ file, base }, fileId) {
-      await mayFail(fileId)
-      const sizeBytes = (await files.measure(file.path))?.sizeBytes ?? 0
-      const how = { sizeBytes, lengthBytes: PACKED_BYTES, isFlat: base === undefined }
-      await copySimLayer(file.path, { file: { path: pool.uploadPath(fileId), format: 'qcow2' } }, how)
-    },
-    async unpackLayer(fileId, layer) {
-      const { virtualSizeBytes: sizeBytes } = await pool.diskIn(pool.uploadPath(fileId))
-      await copySimLayer(pool.uploadPath(fileId), layer, { sizeBytes, lengthBytes: sizeBytes, isFlat: false })
     },
     createLayer: (layer, sizeBytes) => createSimLayer(layer, sizeBytes),
     bootFirmwareOf: file => pool.bootFirmwareIn(file),

@@ -71,8 +71,6 @@ export type FilePool = Omit<
   | 'convertUpload'
   | 'foreignDisk'
   | 'packDisk'
-  | 'packLayer'
-  | 'unpackLayer'
   | 'createLayer'
   | 'layers'
 > & {

@@ -3,8 +3,8 @@ import type { StoredVolume } from '../storage.store.ts'
 import type { MoveStatus, VolumeCopy } from './move.port.ts'
 
 /**
- * The phases of a move as they are stored in `leftIn` of a volume. Hosts of release 6e324a39 read and write the same
- * field, in the same cluster and after a rollback, so the phase is derived from it and never stored.
+ * The phases of a move as they are stored in `leftIn` of a volume. Stored moves have only that field, so the phase is
+ * derived from it.
  */
 type Config = StoredVolume['config']
 

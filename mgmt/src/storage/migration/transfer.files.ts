@@ -15,7 +15,7 @@ export interface Destination {
 }
 
 /** Deletes what an earlier attempt has left, and checks that the new one fits. */
-export async function beginVolume({ pools }: StorageContext, { volume, poolId }: Destination, neededBytes: number) {
+async function beginVolume({ pools }: StorageContext, { volume, poolId }: Destination, neededBytes: number) {
   const target = pools.driverOf(poolId)
   await target.deleteVolume({ id: volume.id })
   const spareBytes = usableBytesIn(await target.space())
@@ -23,7 +23,7 @@ export async function beginVolume({ pools }: StorageContext, { volume, poolId }:
 }
 
 /** Returns the name of the next layer, with its backing file. */
-export async function beginLayer(context: StorageContext, to: Destination, header: LayerHeader) {
+async function beginLayer(context: StorageContext, to: Destination, header: LayerHeader) {
   const { layers } = context.pools.filesOf(to.poolId)
   if (header.totalBytes !== undefined) await beginVolume(context, to, header.totalBytes)
   const base: DiskFile | undefined = header.base === undefined ? undefined : { path: header.base, format: 'qcow2' }
@@ -34,11 +34,11 @@ export async function beginLayer(context: StorageContext, to: Destination, heade
   return { file: await layers.nextFile(to.volume.id), base }
 }
 
-export const provisioningAt = ({ pools }: StorageContext, { volume, poolId }: Destination) =>
+const provisioningAt = ({ pools }: StorageContext, { volume, poolId }: Destination) =>
   hasFiles(pools.driverOf(poolId)) ? volume.config.provisioning : undefined
 
 /** Describes a volume that was just created in one file. */
-export async function createdVolume(context: StorageContext, to: Destination): Promise<ReceivedVolume> {
+async function createdVolume(context: StorageContext, to: Destination): Promise<ReceivedVolume> {
   const [{ id, config }, target] = [to.volume, context.pools.driverOf(to.poolId)]
   const file = await target.layers.ensurePermanentName({ id })
   // LVM rounds up.

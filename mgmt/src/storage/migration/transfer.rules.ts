@@ -2,12 +2,11 @@ import { z } from 'zod'
 import { ErrorBody } from '../../core/api/error-body.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { Provisioning } from '../../model/vms/provisioning.schema.ts'
-import { VolumeFile } from '../storage.kind.ts'
 
 /**
  * How a host sends a file of a volume to another one. It opens a stream, on which they take turns with lines of JSON:
  *
- * 1. The target greets. A version that only takes packed files closes the stream instead.
+ * 1. The target greets.
  * 2. The source describes the file (`Wanted`).
  * 3. Unless that stays empty, the target says when it exists. The source writes to it over a second stream, and then
  *    sends its `Outcome`.
@@ -25,12 +24,13 @@ export function parseTransferPath(path: string): { volumeId: string; poolId: str
   return { volumeId, poolId, data }
 }
 
-export const LayerHeader = z.strictObject({
-  base: z.string().max(1023).optional().meta({ description: 'the path of an earlier layer, which backs this one' }),
-  totalBytes: z.coerce.number().int().min(0).optional().meta({
-    description: 'marks the first layer of a transfer, and gives the space that all of them need',
-  }),
-  role: z.enum(['backing', 'current']).meta({ description: 'the VM writes to the `current` layer' }),
+const LayerHeader = z.strictObject({
+  /** The path of an earlier layer, which backs this one. */
+  base: z.string().max(1023).optional(),
+  /** Marks the first layer of a transfer, and gives the space that all of them need. */
+  totalBytes: z.int().min(0).optional(),
+  /** The VM writes to the `current` layer. */
+  role: z.enum(['backing', 'current']),
 })
 export type LayerHeader = z.infer<typeof LayerHeader>
 
@@ -47,11 +47,8 @@ export type Wanted = z.infer<typeof Wanted>
 
 export const Outcome = z.object({ isComplete: z.boolean() })
 
-export const ReceivedLayer = z.strictObject({ file: VolumeFile })
-export type ReceivedLayer = z.infer<typeof ReceivedLayer>
-
 /** The reply of a host that has received a volume. */
-export const ReceivedVolume = z.strictObject({
+const ReceivedVolume = z.object({
   file: z.strictObject({ path: z.string(), format: z.enum(['qcow2', 'raw']) }),
   sizeBytes: z.number(),
   provisioning: Provisioning.optional(),
@@ -60,7 +57,7 @@ export type ReceivedVolume = z.infer<typeof ReceivedVolume>
 
 export const Reply = z.object({
   error: ErrorBody.pick({ code: true, message: true, details: true }).optional(),
-  stored: z.object(ReceivedVolume.shape).optional(),
+  stored: ReceivedVolume.optional(),
 })
 export type Reply = z.infer<typeof Reply>
 

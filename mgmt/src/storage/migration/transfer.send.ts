@@ -1,5 +1,4 @@
-import type { Readable } from 'node:stream'
-import type { PeerPort, StreamPort } from '../../cluster/cluster.port.ts'
+import type { StreamPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { readLine } from '../../core/lib/read-line.ts'
 import { succeeds } from '../../core/lib/succeeds.ts'
@@ -12,7 +11,6 @@ import type { CopyOptions, LinkDriver } from './link.driver.ts'
 import type { VolumeMovePort } from './move.port.ts'
 import { phaseOf, sending } from './move.rules.ts'
 import { storeFile } from './transfer.files.ts'
-import { sendPacked } from './transfer.packed.ts'
 import {
   interrupted,
   type LayerHeader,
@@ -24,23 +22,20 @@ import {
 } from './transfer.rules.ts'
 import { refuseLinkedClones } from './volume.move.ts'
 
-export type Peers = PeerPort & StreamPort
-
 interface Route {
-  peers: Peers
+  peers: StreamPort
   link: LinkDriver
   hostId: string
   volumeId: string
   poolId: string
 }
 
-/** Undefined when the target host only takes packed files. */
-async function sendDirectly(
+async function sendToHost(
   { peers, link, hostId, volumeId, poolId }: Route,
   layer: Layer,
   wanted: Wanted,
   options: CopyOptions & Pick<TaskContext, 'log'>,
-): Promise<ReceivedVolume | undefined> {
+): Promise<ReceivedVolume> {
   const ended = new AbortController()
   const signal = AbortSignal.any([options.signal, ended.signal])
   const open = (data?: 'relay' | 'data') =>
@@ -53,9 +48,8 @@ async function sendDirectly(
     return stored
   }
   try {
-    const isGreeted = await succeeds(readLine(stream))
-    signal.throwIfAborted()
-    if (!isGreeted) return undefined
+    // The greeting.
+    await reply()
     stream.write(line(wanted))
     if (wanted.isEmpty) return (await reply()) ?? Promise.reject(interrupted())
     await reply()
@@ -82,7 +76,7 @@ async function sendDirectly(
 export function transferSender(
   context: StorageContext,
   link: LinkDriver,
-  peersNow: () => Peers | undefined,
+  peersNow: () => StreamPort | undefined,
 ): VolumeMovePort['prepareTransfer'] {
   const { pools, records } = context
 
@@ -109,14 +103,7 @@ export function transferSender(
         const fill = (socket: string, signal: AbortSignal) => link.copy(layer, socket, { ...options, signal })
         return await storeFile(context, { volume, poolId }, wanted, { link, fill, signal: task.signal })
       }
-      const stored = await sendDirectly({ peers, link, hostId, volumeId: id, poolId }, layer, wanted, options)
-      if (stored !== undefined) return stored
-      if (!wanted.isEmpty) task.log('The target host has an earlier version, and needs a packed copy')
-      const put = (suffix: string, body: Readable, length: number) =>
-        namingPool(context, poolId, () =>
-          peers.send(hostId, `/api/v1/pools/${poolId}/volumes/${id}${suffix}`, body, length, task.signal),
-        )
-      return await sendPacked(context, { layer, poolId: config.poolId }, wanted, { put, limit }, task)
+      return await sendToHost({ peers, link, hostId, volumeId: id, poolId }, layer, wanted, options)
     }
     const send = async (layer: Layer, isEmpty: boolean, header?: LayerHeader) => {
       task.signal.throwIfAborted()

@@ -1,6 +1,6 @@
-import type { Duplex, Readable } from 'node:stream'
+import type { Duplex } from 'node:stream'
 import { isDeepStrictEqual } from 'node:util'
-import type { PeerStream } from '../../cluster/cluster.port.ts'
+import type { PeerStream, StreamPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { inTurnsByKey } from '../../core/lib/in-turn.ts'
 import { oneByOne } from '../../core/lib/together.ts'
@@ -9,10 +9,8 @@ import { namingPool } from '../uploads/scratch-pool.ts'
 import type { LinkDriver } from './link.driver.ts'
 import type { VolumeMovePort } from './move.port.ts'
 import { cleaned, phaseOf } from './move.rules.ts'
-import { storePackedLayer, storePackedVolume } from './transfer.packed.ts'
 import { type Accept, transferReceiver } from './transfer.receive.ts'
-import type { LayerHeader, ReceivedLayer, ReceivedVolume } from './transfer.rules.ts'
-import { type Peers, transferSender } from './transfer.send.ts'
+import { transferSender } from './transfer.send.ts'
 
 /**
  * Copies volumes into the pool of another host. The record names that pool before the first byte is sent, and the old
@@ -21,15 +19,6 @@ import { type Peers, transferSender } from './transfer.send.ts'
 export interface VolumeTransfers extends Pick<VolumeMovePort, 'prepareTransfer' | 'keepOldFiles'> {
   /** Serves a stream of another host, whose path begins with `TRANSFER_PREFIX`. */
   serve(stream: Duplex, from: PeerStream): void
-  /** For hosts with earlier versions, as is `receiveLayer`. With `fillBytes`, a running VM will write that much to the volume. */
-  receive(poolId: string, volumeId: string, length: number, body: Readable, fillBytes?: number): Promise<ReceivedVolume>
-  receiveLayer(
-    poolId: string,
-    volumeId: string,
-    length: number,
-    body: Readable,
-    header: LayerHeader,
-  ): Promise<ReceivedLayer>
   /** Deletes the files that volumes of other hosts left in pools that only this one has. */
   removeLeftovers(): Promise<void>
 }
@@ -37,7 +26,7 @@ export interface VolumeTransfers extends Pick<VolumeMovePort, 'prepareTransfer' 
 export function createVolumeTransfers(
   context: StorageContext,
   link: LinkDriver,
-  peers: () => Peers | undefined,
+  peers: () => StreamPort | undefined,
 ): VolumeTransfers {
   const { core, pools, records } = context
   const { volumes } = records
@@ -113,9 +102,5 @@ export function createVolumeTransfers(
 
     prepareTransfer: transferSender(context, link, peers),
     serve: transferReceiver(context, link, accepting),
-    receive: (poolId, volumeId, length, body, fillBytes = 0) =>
-      accepting(poolId, volumeId, to => storePackedVolume(context, to, { body, length }, fillBytes)),
-    receiveLayer: (poolId, volumeId, length, body, header) =>
-      accepting(poolId, volumeId, to => storePackedLayer(context, to, { body, length }, header)),
   }
 }

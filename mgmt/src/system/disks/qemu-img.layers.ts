@@ -51,26 +51,6 @@ export async function renameBase(path: string, base: LayerFile, run: Run = exec)
   await run('qemu-img', ['rebase', '-u', '-f', 'qcow2', '-F', base.format, '-b', base.path, path])
 }
 
-/** Removes the name of the backing file from `path`: it then reads zeros wherever it has no data of its own. */
-export async function dropBase(path: string): Promise<void> {
-  await exec('qemu-img', ['rebase', '-u', '-f', 'qcow2', '-b', '', path])
-}
-
-/**
- * Copies the overlay `path` without the data of its backing file. The copy is backed by `base`, which must have the
- * same content as that file.
- */
-export async function copyOverlay(
-  path: string,
-  target: string,
-  base: LayerFile,
-  percent: Percent,
-  signal: AbortSignal,
-): Promise<void> {
-  const to = ['-O', 'qcow2', '-o', OVERLAY_OPTIONS, '-F', base.format, '-B', base.path]
-  await exec('qemu-img', ['convert', '-p', '-f', 'qcow2', ...to, path, target], copying(percent, signal))
-}
-
 /**
  * Writes an NBD export into the empty overlay `path`, without the holes that do not claim to be zeros: there, the
  * overlay continues to show `base`.

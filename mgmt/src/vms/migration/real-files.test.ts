@@ -15,7 +15,7 @@ import { BY } from '../../testing/vms.ts'
 
 const MIB = 2 ** 20
 
-async function setUp({ isTargetOld = false } = {}) {
+async function setUp() {
   const realPool = () => {
     let pool: PoolDriver
     const makePool = (root: string) => {
@@ -24,7 +24,7 @@ async function setUp({ isTargetOld = false } = {}) {
     }
     return { makePool, openPool: () => pool, link: nbdLink }
   }
-  const { a, b } = await twoHosts('new', deathAt(), { isItsPool: true, isTargetOld, a: realPool(), b: realPool() })
+  const { a, b } = await twoHosts('new', deathAt(), { isItsPool: true, a: realPool(), b: realPool() })
   const id = await a.make()
   const reference = join(a.root, 'reference.raw')
   await writeFile(join(a.root, 'random'), randomBytes(MIB))
@@ -59,11 +59,8 @@ async function setUp({ isTargetOld = false } = {}) {
   }
 }
 
-test.each([
-  ['the same', false],
-  ['an earlier', true],
-])('layers keep their small writes and zeros on the way to a host with %s version', async (_, isTargetOld) => {
-  await using t = await setUp({ isTargetOld })
+test('layers keep their small writes and zeros on the way to another host', async () => {
+  await using t = await setUp()
   await t.write('RANDOM 0 3M', '-P 1 900M 64k')
   await t.snapshot('one')
   await t.write('-P 2 68k 4k', '-z 1M 8k', '-P 0 2M 128k', '-P 3 500M 512')
@@ -72,7 +69,7 @@ test.each([
   const uploads = vi.spyOn(t.b.pool, 'appendUpload')
   expect((await t.a.ended(t.migrate())).error).toBeNull()
   await t.expectOnlyOn(t.b)
-  expect(uploads.mock.calls.length > 0).toBe(isTargetOld)
+  expect(uploads).not.toHaveBeenCalled()
   const top = await info(await t.fileOn(t.b), 'qcow2')
   expect(top).toMatchObject({ hasSubclusters: true, base: { path: expect.stringContaining(t.b.root) } })
 })
