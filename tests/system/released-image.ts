@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { buildLock } from '../../image/build-lock.ts'
 import { inputsHash } from '../../image/inputs.ts'
 import { inRepo } from '../lib/paths.ts'
-import type { Release } from '../lib/releases.ts'
+import { PREVIOUS, type Release } from '../lib/releases.ts'
 
 const BUILD_MS = 1_800_000
 
@@ -28,7 +28,10 @@ export async function build(release: Release, source: string, script = 'image/bu
     })
   run(inRepo('.'), 'git', 'clone', '--quiet', '--shared', '--no-checkout', '.', source)
   run(source, 'git', 'checkout', '--quiet', '--detach', release)
-  for (const name of ['keys', 'node_modules']) await symlink(inRepo(name), join(source, name))
+  await symlink(inRepo('keys'), join(source, 'keys'))
+  // Older releases use packages that the work tree has dropped.
+  if (release === PREVIOUS) await symlink(inRepo('node_modules'), join(source, 'node_modules'))
+  else run(source, 'scripts/packages.sh')
   await shareTools(join(source, 'build/cache'))
   run(source, process.execPath, script)
 }
