@@ -6,8 +6,11 @@ export const INTENDED_BREAKS: readonly string[] = [
   // The former name of `preview-import`.
   'POST /api/v1/vms/actions/read-ovf: gone',
   // Only hosts of 0.1.0 sent these.
-  'PUT /api/v1/pools/{id}/volumes/{volumeId}: gone',
-  'PUT /api/v1/pools/{id}/volumes/{volumeId}/layers: gone',
+  'PUT /api/v1/pools/{}/volumes/{}: gone',
+  'PUT /api/v1/pools/{}/volumes/{}/layers: gone',
+  'schema ReceiveVolumeLayerResponse: gone',
+  'schema ReceiveVolumeResponse: gone',
+  'schema VolumeFile: gone',
   // Every transfer is strict.
   'GET /api/v1/settings/security response.strictTransfers: gone',
   'PUT /api/v1/settings/security request.strictTransfers: gone',
