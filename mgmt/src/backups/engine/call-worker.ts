@@ -1,10 +1,10 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { linesOf } from '../../system/lines.ts'
+import { processChannel } from '../../core/lib/channel.ts'
 import type { WorkerLauncher } from '../../system/systemd/backup-unit.ts'
 import type { Operation } from './engine.driver.ts'
 import { failure } from './failure.rules.ts'
 import type { UnlockedKey } from './repository/repository.ts'
-import { MAX_LINE_BYTES, type Outcome, type Report, type WorkerRequest } from './worker/protocol.ts'
+import type { Outcome, ServiceCalls, WorkerRequest } from './worker/protocol.ts'
 
 /** systemd looks at the target before it starts the worker, and hangs if its file system does. */
 const START_MS = 120_000
@@ -29,7 +29,7 @@ export async function callWorker(
   request: WorkerRequest,
   { operation, onUnlocked, afterRead }: Listener,
 ): Promise<unknown> {
-  const state: { outcome?: Outcome; cancelled?: { reason: unknown }; killer?: NodeJS.Timeout } = {}
+  const state: { outcome?: Outcome; cancelled?: { reason: unknown }; killer?: NodeJS.Timeout; checked?: unknown } = {}
   const abandoned = Promise.withResolvers<void>()
   const end = () => {
     child.stdin.end()
@@ -40,21 +40,23 @@ export async function callWorker(
     end()
   }
   const starting = setTimeout(() => cancel(failure('unreachable')), START_MS)
-  const handle = async (report: Report) => {
-    if (report.type === 'started') clearTimeout(starting)
-    else if (report.type === 'unlocked') onUnlocked(report.unlocked)
-    else if (report.type === 'progress') operation.progress?.(report.done, report.total, report.unit)
-    else if (report.type === 'log') operation.log?.(report.message)
-    else if (report.type === 'read') {
-      await afterRead?.()
-      if (state.cancelled === undefined) child.stdin.write('true\n')
-    } else {
-      state.outcome = report
+  const calls: ServiceCalls = {
+    start() {
+      clearTimeout(starting)
+      return request
+    },
+    unlocked: onUnlocked,
+    progress: (...args) => operation.progress?.(...args),
+    log: message => operation.log?.(message),
+    async afterRead() {
+      state.checked = Promise.try(() => afterRead?.()).catch(cancel)
+      await state.checked
+      if (state.cancelled !== undefined) throw failure('interrupted')
+    },
+    finish(outcome) {
+      state.outcome = outcome
       end()
-    }
-  }
-  const listen = async () => {
-    for await (const line of linesOf(child.stdout, MAX_LINE_BYTES)) await handle(JSON.parse(line)).catch(cancel)
+    },
   }
   let stderr = ''
   child.stderr.on('data', text => {
@@ -64,9 +66,9 @@ export async function callWorker(
   const closed = new Promise(resolve => child.on('error', cancel).once('close', resolve))
   const onAbort = () => cancel(operation.signal.reason)
   operation.signal.addEventListener('abort', onAbort)
-  child.stdin.write(`${JSON.stringify(request)}\n`)
+  const ended = processChannel(child.stdout, child.stdin, calls, died).ended.then(end)
 
-  await Promise.race([Promise.all([listen().catch(() => cancel(died())), closed]), abandoned.promise])
+  await Promise.race([Promise.all([ended.then(() => state.checked), closed]), abandoned.promise])
   operation.signal.removeEventListener('abort', onAbort)
   clearTimeout(starting)
   clearTimeout(state.killer)

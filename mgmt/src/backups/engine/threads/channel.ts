@@ -1,29 +1,10 @@
 import type { MessagePort, Worker } from 'node:worker_threads'
 import { ApiError } from '../../../core/api/errors.ts'
+import { type Calls, type Message, openChannel, type Thrown } from '../../../core/lib/channel.ts'
 import { memoryOf } from '../../../system/free-buffer.ts'
 import { NbdError } from '../../../system/nbd/wire.ts'
 
-/** Calls between two threads, in both directions. A result that is a buffer, or a list of them, is moved and not copied. */
-
-export type Calls = Record<string, (...args: never[]) => unknown>
-
-export type Call<Theirs extends Calls> = <Name extends keyof Theirs>(
-  name: Name,
-  ...args: Parameters<Theirs[Name]>
-) => Promise<Awaited<ReturnType<Theirs[Name]>>>
-
-type Thrown = Pick<ApiError, 'name' | 'message' | 'stack' | 'code' | 'details'>
-type Message = { id: number } & ({ name: string; args: never[] } | { value: unknown } | { thrown: Thrown })
-
-/** Cloning an error would lose its class and its fields, by which the worker explains it. */
-const flattened = ({ name, message, stack = '', code, details }: ApiError): Thrown => ({
-  name,
-  message,
-  stack,
-  code,
-  details,
-})
-
+/** The worker explains an error by its class and its fields. */
 function revived({ name, message, ...fields }: Thrown): Error {
   if (name === 'ApiError') return Object.assign(new ApiError(fields.code, message), fields)
   return Object.assign(name === 'NbdError' ? new NbdError(message) : new Error(message), fields)
@@ -35,42 +16,13 @@ function withBuffers(value: unknown): unknown {
   return value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length) : value
 }
 
-/** `close` rejects the calls that are under way, and all later ones. */
-export function openChannel<Theirs extends Calls>(port: MessagePort | Worker, own: Calls) {
-  const waiting = new Map<number, PromiseWithResolvers<unknown>>()
-  let lastId = 0
-  let closedBy: Error | undefined
-
-  const respond = async (id: number, name: string, args: never[]) => {
-    try {
-      const value = await (own[name] as Calls[string])(...args)
-      port.postMessage({ id, value }, memoryOf([value].flat().filter(each => Buffer.isBuffer(each))))
-    } catch (error) {
-      port.postMessage({ id, thrown: flattened(error as ApiError) }, [])
-    }
-  }
-  port.on('message', (message: Message) => {
-    if ('name' in message) return void respond(message.id, message.name, message.args)
-    if ('value' in message) waiting.get(message.id)?.resolve(withBuffers(message.value))
-    else waiting.get(message.id)?.reject(revived(message.thrown))
-    waiting.delete(message.id)
-  })
-
-  const call = async (name: string, ...args: unknown[]) => {
-    if (closedBy !== undefined) throw closedBy
-    const result = Promise.withResolvers()
-    port.postMessage({ id: ++lastId, name, args }, [])
-    waiting.set(lastId, result)
-    return await result.promise
-  }
-  return {
-    call: call as Call<Theirs>,
-    callsUnderWay: () => waiting.size,
-    isClosed: () => closedBy !== undefined,
-    close(error: Error): void {
-      closedBy ??= error
-      for (const { reject } of waiting.values()) reject(closedBy)
-      waiting.clear()
-    },
-  }
+/** A result that is a buffer, or a list of them, is moved and not copied. */
+export function threadChannel<Theirs extends Calls>(port: MessagePort | Worker, own: Calls) {
+  const post = (message: Message) =>
+    port.postMessage(message, message.type === 'result' ? memoryOf([message.value].flat().filter(Buffer.isBuffer)) : [])
+  const channel = openChannel<Theirs>(own, post, revived)
+  port.on('message', (message: Message) =>
+    channel.receive(message.type === 'result' ? { ...message, value: withBuffers(message.value) } : message),
+  )
+  return channel
 }

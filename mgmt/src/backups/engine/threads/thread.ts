@@ -10,7 +10,7 @@ import { type OpenRun, openRunWith } from '../repository/pack-reads.ts'
 import { PackWriter } from '../repository/pack-writer.ts'
 import type { PackAccess } from '../repository/repository.ts'
 import { type Copier, chunkCopier } from '../worker/chunk-copier.ts'
-import { openChannel } from './channel.ts'
+import { threadChannel } from './channel.ts'
 
 /** What a thread of a worker does. It has its own connections to the disk and to the target, so data stays in it. */
 
@@ -45,5 +45,5 @@ export async function serveThread(): Promise<void> {
     openRun: openRunWith(access),
     cancel: () => cancel.abort(),
   }
-  const main = openChannel<MainCalls>(parentPort as MessagePort, calls)
+  const main = threadChannel<MainCalls>(parentPort as MessagePort, calls)
 }

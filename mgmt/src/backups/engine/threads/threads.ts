@@ -9,7 +9,7 @@ import { type OpenRun, openRunWith } from '../repository/pack-reads.ts'
 import type { OpenRepository } from '../repository/repository.ts'
 import { type Copier, chunkCopier } from '../worker/chunk-copier.ts'
 import type { WorkerContext } from '../worker/context.ts'
-import { openChannel } from './channel.ts'
+import { threadChannel } from './channel.ts'
 import type { MainCalls, ThreadCalls, ThreadSettings } from './thread.ts'
 import { type Load, threadsFor } from './threads.rules.ts'
 
@@ -36,10 +36,10 @@ function startThread(context: WorkerContext, repository: OpenRepository, calls: 
   const isLimited = Boolean(request.bytesPerSecond)
   const workerData: ThreadSettings = { location, key: repository.unlocked.key, isLimited, packBuffers }
   const worker = runOwnScript({ name: 'chunks', workerData })
-  const channel = openChannel<ThreadCalls>(worker, { ...calls, pace: traffic.pace })
+  const channel = threadChannel<ThreadCalls>(worker, { ...calls, pace: traffic.pace })
   const end = (reason: string) => channel.close(failure('failed', `one of its threads ended unexpectedly: ${reason}`))
   worker.on('error', (error: Error) => end(error.message)).on('exit', code => end(`exit code ${code}`))
-  signal.addEventListener('abort', () => channel.call('cancel').catch(() => {}))
+  signal.addEventListener('abort', () => channel.notify('cancel'))
   return {
     ...channel,
     async [Symbol.asyncDispose]() {

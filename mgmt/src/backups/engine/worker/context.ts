@@ -9,7 +9,7 @@ import { failureOf } from '../failure.rules.ts'
 import { BlobIndex } from '../repository/blob-index.ts'
 import { lockShared, requireAccess, type SharedLock } from '../repository/lock.ts'
 import { OpenRepository } from '../repository/repository.ts'
-import { locationHash, type Report, type WorkerRequest } from './protocol.ts'
+import { locationHash, type ServiceCalls, type WorkerRequest } from './protocol.ts'
 import { withEndedRuns } from './restic-runs.ts'
 import { type LostFile, lostFileOf, type SpareFiles, sparesOf, withSpare } from './spare-files.ts'
 
@@ -17,12 +17,8 @@ const PROGRESS_MS = 500
 /** The caches of targets that were removed are deleted after this time. */
 const UNUSED_MS = 45 * 86_400_000
 
-interface Connection {
-  signal: AbortSignal
-  report(report: Report): void
-  /** Resolves when the service lets a backup go on, or cancels it. */
-  confirmed: Promise<unknown>
-}
+/** An export has no connection to the service, and only logs. */
+type Connection = Pick<ServiceCalls, 'log'> & Partial<ServiceCalls> & { signal: AbortSignal }
 
 /** What the calls of a worker use: its repository, that repository's cache on this host, and the service. */
 export class WorkerContext {
@@ -43,21 +39,20 @@ export class WorkerContext {
 
   /** The same for a second repository, whose key the service does not keep. */
   for(repository: Repository): WorkerContext {
-    const report = (each: Report) => each.type !== 'unlocked' && this.connection.report(each)
-    return new WorkerContext({ ...this.request, repository, unlocked: undefined }, { ...this.connection, report })
+    const { unlocked: _, ...connection } = this.connection
+    return new WorkerContext({ ...this.request, repository, unlocked: undefined }, connection)
   }
 
-  readonly log = (message: string): void => this.connection.report({ type: 'log', message })
+  readonly log = (message: string): void => this.connection.log(message)
 
   progress(done: number, total: number, unit: 'steps' | 'bytes'): void {
     if (total === 0 || (done < total && performance.now() - this.progressAt < PROGRESS_MS)) return
     this.progressAt = performance.now()
-    this.connection.report({ type: 'progress', done, total, unit })
+    this.connection.progress?.(done, total, unit)
   }
 
   async afterRead(): Promise<void> {
-    this.connection.report({ type: 'read' })
-    await this.connection.confirmed
+    await this.connection.afterRead?.()
     this.signal.throwIfAborted()
   }
 
@@ -68,7 +63,7 @@ export class WorkerContext {
   async open(backend?: Backend): Promise<OpenRepository> {
     const { repository, unlocked } = this.request
     const opened = await OpenRepository.open(backend ?? (await this.backend()), repository.passphrase, unlocked)
-    this.connection.report({ type: 'unlocked', unlocked: opened.unlocked })
+    this.connection.unlocked?.(opened.unlocked)
     // The date renews them daily, so that they are not taken for an unused cache.
     const spares = { files: sparesOf(opened), date: new Date().toDateString() }
     if (!isDeepStrictEqual(await this.spares().read(), spares)) await this.spares().write(spares)

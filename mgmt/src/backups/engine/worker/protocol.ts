@@ -4,11 +4,6 @@ import type { ErrorCode } from '../../../core/api/errors.ts'
 import type { Repository } from '../engine.driver.ts'
 import type { UnlockedKey } from '../repository/repository.ts'
 
-/**
- * The service and a worker exchange lines of JSON. The first line of the input is the request, a second one lets a
- * backup go on after `read`, and the end of the input cancels.
- */
-
 export interface WorkerRequest<Argument = unknown> {
   call: string
   argument: Argument
@@ -25,16 +20,16 @@ export type Outcome =
   | { type: 'result'; value?: unknown }
   | { type: 'error'; code: ErrorCode; message: string; details: Record<string, unknown>; stack: string | undefined }
 
-export type Report =
-  | Outcome
-  | { type: 'started' }
-  | { type: 'unlocked'; unlocked: UnlockedKey }
-  | { type: 'progress'; done: number; total: number; unit: 'steps' | 'bytes' }
-  | { type: 'log'; message: string }
-  | { type: 'read' }
-
-/** The small files of a backup are in one line, and so is the list of all backups. */
-export const MAX_LINE_BYTES = 256 * 1024 ** 2
+/** What a worker calls in the service. The end of its input cancels it. */
+export type ServiceCalls = {
+  start(): WorkerRequest
+  unlocked(key: UnlockedKey): void
+  progress(done: number, total: number, unit: 'steps' | 'bytes'): void
+  log(message: string): void
+  /** Resolves when the service lets a backup go on. */
+  afterRead(): Promise<void>
+  finish(outcome: Outcome): void
+}
 
 /** An export has files instead of a connection, because it outlives the service. */
 export const exportFiles = (directory: string) => ({

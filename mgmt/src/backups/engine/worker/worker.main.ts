@@ -1,15 +1,15 @@
 import { once, setMaxListeners } from 'node:events'
 import { isMainThread } from 'node:worker_threads'
 import { ApiError } from '../../../core/api/errors.ts'
+import { processChannel } from '../../../core/lib/channel.ts'
 import { readText, replaceFile } from '../../../system/files/files.ts'
-import { linesOf } from '../../../system/lines.ts'
 import { NbdError } from '../../../system/nbd/wire.ts'
 import { notify, readSupervision } from '../../../system/systemd/systemd-notify.ts'
 import { failure } from '../failure.rules.ts'
 import { serveThread } from '../threads/thread.ts'
 import { CALLS, type Calls } from './calls.ts'
 import { WorkerContext } from './context.ts'
-import { exportFiles, MAX_LINE_BYTES, type Outcome, type Report, type WorkerRequest } from './protocol.ts'
+import { exportFiles, type Outcome, type ServiceCalls, type WorkerRequest } from './protocol.ts'
 import { type ServedBackup, serveBackup } from './reading.ts'
 
 /** `limiquantixd backup-worker [EXPORT_DIRECTORY]`: a script of its own, which starts faster than the service's. */
@@ -42,34 +42,31 @@ async function outcomeOf(context: WorkerContext, work: Promise<unknown>): Promis
 }
 
 async function runCall(): Promise<void> {
-  const report = (each: Report) => new Promise(resolve => process.stdout.write(`${JSON.stringify(each)}\n`, resolve))
+  const interrupted = () => failure('interrupted')
+  const service = processChannel<ServiceCalls>(process.stdin, process.stdout, {}, interrupted)
   process.stdout.on('error', () => cancel.abort())
-  void report({ type: 'started' })
-  const lines = linesOf(process.stdin, MAX_LINE_BYTES)
-  const first = await lines.next()
-  if (first.done) return
-  const request: WorkerRequest<never> = JSON.parse(first.value)
-  const confirmation = Promise.withResolvers<void>()
-  const listen = async () => {
-    for await (const _ of lines) confirmation.resolve()
-  }
-  listen().then(
-    () => cancel.abort(),
-    () => cancel.abort(),
-  )
+  void service.ended.then(() => cancel.abort())
+  void cancelled.then(() => service.close(interrupted()))
+  const request = await service.call('start').catch(() => undefined)
+  if (request === undefined) return
   const context = new WorkerContext(request, {
     signal,
-    report,
-    confirmed: Promise.race([confirmation.promise, cancelled]),
+    unlocked: key => service.notify('unlocked', key),
+    progress: (...args) => service.notify('progress', ...args),
+    log: message => service.notify('log', message),
+    afterRead: () => service.call('afterRead'),
   })
-  await report(await outcomeOf(context, CALLS[request.call as keyof Calls](context, request.argument)))
+  service.notify(
+    'finish',
+    await outcomeOf(context, CALLS[request.call as keyof Calls](context, request.argument as never)),
+  )
+  await new Promise(resolve => process.stdout.write('', resolve))
 }
 
 async function runExport(directory: string): Promise<void> {
   const files = exportFiles(directory)
   const request: WorkerRequest<ServedBackup> = JSON.parse((await readText(files.request)) ?? '')
-  const report = (each: Report) => each.type === 'log' && process.stderr.write(`${each.message}\n`)
-  const context = new WorkerContext(request, { signal, report, confirmed: cancelled })
+  const context = new WorkerContext(request, { signal, log: message => void process.stderr.write(`${message}\n`) })
   const serving = serveBackup(context, request.argument, files)
   const outcome = await outcomeOf(
     context,

@@ -1,13 +1,14 @@
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { ApiError } from '../../../core/api/errors.ts'
+import { type Call, processChannel } from '../../../core/lib/channel.ts'
 import { inTurns } from '../../../core/lib/in-turn.ts'
 import { joinStreams } from '../../../core/lib/join-streams.ts'
 import type { LayerPort } from '../../../storage/volumes/layer.port.ts'
 import type { start } from '../../../system/exec.ts'
 import { listNames, makeDirectory, removeTree } from '../../../system/files/files.ts'
 import { listenOn } from '../../../system/libvirt/unix-sockets.ts'
-import { type Caller, connectCalls, type ServiceCalls, type WorkerCalls } from './calls.ts'
+import type { ServiceCalls, WorkerCalls } from './calls.ts'
 import type { DiskAccess } from './disks.ts'
 import type { ReplicationEngine, RestoreOperation, SendOperation } from './engine.driver.ts'
 import { servedVolumes } from './served-volumes.ts'
@@ -37,11 +38,11 @@ async function startWorker({ logDirectory, layers, poolsOf, launch }: Options, o
   const volumes = servedVolumes(layers)
   const calls: ServiceCalls = {
     ...volumes.calls,
-    verify: ({ socket }) => operations.get(socket)?.verify?.() ?? Promise.reject(gone()),
-    progress: async ({ of, done, total }) => operations.get(of)?.progress?.(done, total),
+    verify: socket => operations.get(socket)?.verify?.() ?? Promise.reject(gone()),
+    progress: (of, done, total) => operations.get(of)?.progress?.(done, total),
     poolsOf,
   }
-  const { call, ended } = connectCalls<WorkerCalls>(child.stdout, child.stdin, calls, gone)
+  const { call, ended } = processChannel<WorkerCalls>(child.stdout, child.stdin, calls, gone)
   let isUsable = true
   const stop = () => {
     isUsable = false
@@ -77,8 +78,8 @@ export function createWorkerEngine(options: Options): ReplicationEngine {
       if (--runningCalls === 0) idle = setTimeout(() => worker?.stop(), options.idleMs).unref()
     }
   }
-  const call: Caller<WorkerCalls> = (name, argument, signal) =>
-    whileBusy(() => usableWorker().then(usable => usable.call(name, argument, signal)))
+  const call: Call<WorkerCalls> = (name, ...args) =>
+    whileBusy(() => usableWorker().then(usable => usable.call(name, ...args)))
 
   const throughSocket = async <T>(stream: Duplex, use: (socket: string) => Promise<T>) => {
     using held = new DisposableStack()
@@ -94,21 +95,21 @@ export function createWorkerEngine(options: Options): ReplicationEngine {
     send: (stream, request, operation) =>
       throughSocket(stream, socket => {
         operations.set(socket, operation)
-        return call('send', { socket, request }, operation.signal).finally(() => operations.delete(socket))
+        return call('send', socket, request, operation.signal).finally(() => operations.delete(socket))
       }),
-    receive: (stream, request, signal) => throughSocket(stream, socket => call('receive', { socket, request }, signal)),
+    receive: (stream, request, signal) => throughSocket(stream, socket => call('receive', socket, request, signal)),
     state: replicaId => call('state', replicaId),
     note: replicaId => call('note', replicaId),
     apply: (replicaId, signal) => call('apply', replicaId, signal),
     points: replicaId => call('points', replicaId),
-    pointAt: (replicaId, timeMs) => call('pointAt', { replicaId, timeMs }),
+    pointAt: (replicaId, timeMs) => call('pointAt', replicaId, timeMs),
     restore(request, operation) {
       operations.set(request.replicaId, operation)
       return call('restore', request, operation.signal).finally(() => operations.delete(request.replicaId))
     },
-    rewind: (replicaId, point, signal) => call('rewind', { replicaId, point }, signal),
-    expire: (replicaId, beforeMs) => call('expire', { replicaId, beforeMs }),
-    setSealed: (replicaId, isSealed) => call('setSealed', { replicaId, isSealed }),
+    rewind: (replicaId, point, signal) => call('rewind', replicaId, point, signal),
+    expire: (replicaId, beforeMs) => call('expire', replicaId, beforeMs),
+    setSealed: (replicaId, isSealed) => call('setSealed', replicaId, isSealed),
     remove: replicaId => call('remove', replicaId),
     list: () => listNames(options.logDirectory),
     close: () =>

@@ -8,7 +8,7 @@ export function servedVolumes(layers: Pick<LayerPort, 'serve'>) {
   const abandoned = new Error('the worker has abandoned the volume')
 
   const calls: Pick<ServiceCalls, 'openVolume' | 'closeVolume'> = {
-    openVolume: ({ volumeId, mayUseReserve }, signal) =>
+    openVolume: (volumeId, signal, mayUseReserve) =>
       new Promise((resolve, reject) => {
         const used = Promise.withResolvers<boolean>()
         const use = async (socket: string) => {
@@ -24,7 +24,7 @@ export function servedVolumes(layers: Pick<LayerPort, 'serve'>) {
         servers.set(server, () => used.resolve(false))
         void server.catch(reject).finally(() => servers.delete(server))
       }),
-    closeVolume: async ({ socket, isOrderly }) => await closers.get(socket)?.(isOrderly),
+    closeVolume: async (socket, isOrderly) => await closers.get(socket)?.(isOrderly),
   }
   return {
     calls,
