@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../core/api/common.schema.ts'
 import { defineCollection, defineKind, defineRecord, type Resource } from '../core/kinds/declarations.ts'
+import { tagProjectsReference } from '../model/projects/tag-projects.rules.ts'
 import { BackupBootTest } from './catalog/backup.schema.ts'
 import { BackupJobConfig } from './jobs/job.schema.ts'
 import { BackupAccess, BackupName, BackupUsage, targetSettings } from './targets/target.schema.ts'
@@ -57,6 +58,7 @@ export const jobKind = defineKind({
     vmIds: { to: 'vms', ids: config => config.vmIds, weak: true },
     excludedVmIds: { to: 'vms', ids: config => config.excludedVmIds, weak: true },
     folderIds: { to: 'folders', ids: config => config.folderIds, weak: true },
+    projectIds: tagProjectsReference,
     reportChannelIds: { to: 'notification-channels', ids: config => config.reportChannelIds ?? [], weak: true },
   },
 })

@@ -4,6 +4,7 @@ import { kindRestorer } from '../../core/restore/kind-restorer.ts'
 import { type Adapted, awaitedVms } from '../../core/restore/references.rules.ts'
 import { entriesOf, readable } from '../../core/restore/report.rules.ts'
 import type { Restorer, Site } from '../../core/restore/restorer.ts'
+import { restoredTagProjects } from '../../model/projects/tag-projects.rules.ts'
 import type { StoredTarget } from '../backup.kind.ts'
 import type { BackupStore } from '../backup.store.ts'
 import type { BackupJobConfig } from './job.schema.ts'
@@ -38,6 +39,7 @@ function adaptJob(config: BackupJobConfig, site: Site, targets: readonly StoredT
     copyBackupTargetId: copy?.id ?? null,
     copyRetention: copy ? config.copyRetention : null,
     ...(config.reportChannelIds && { reportChannelIds }),
+    ...restoredTagProjects(config, site),
     folderIds: here('folders', config.folderIds),
   }
   if (selectsNothing(next)) return { obstacle: 'Restore its folders first.' }

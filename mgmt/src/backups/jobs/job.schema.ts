@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { Schedule } from '../../core/lib/schedule.schema.ts'
+import { tagProjects } from '../../model/projects/tag-projects.schema.ts'
 import { TagsInput } from '../../model/vms/vm.schema.ts'
 import { BackupName } from '../targets/target.schema.ts'
 import { DEFAULT_RETRIES } from './retry.rules.ts'
@@ -27,6 +28,7 @@ export const BackupJobConfig = z.strictObject({
   allVms: z.boolean().meta({ description: 'including those that are created later' }),
   vmIds: ids,
   tags: TagsInput.meta({ description: 'VMs with any of these tags' }),
+  tagProjects,
   folderIds: ids.meta({ description: 'VMs in these folders, at any depth' }),
   excludedVmIds: ids,
   schedule: Schedule,
@@ -67,6 +69,7 @@ export const BackupJobCreate = z.strictObject({
   allVms: shape.allVms.default(false),
   vmIds: ids.default([]),
   tags: shape.tags.default([]),
+  tagProjects,
   folderIds: shape.folderIds.default([]),
   excludedVmIds: ids.default([]),
   schedule: Schedule,

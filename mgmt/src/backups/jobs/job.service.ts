@@ -9,6 +9,7 @@ import { runOnPeer } from '../../core/tasks/run-on-peer.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { channelKind } from '../../model/alerts/notification.kind.ts'
 import { takesReports } from '../../model/alerts/report.rules.ts'
+import { requireTagProjects } from '../../model/projects/tag-projects.rules.ts'
 import type { BackupContext } from '../backup.context.ts'
 import { jobKind, type StoredJob } from '../backup.kind.ts'
 import { requireWritable } from '../targets/target.rules.ts'
@@ -54,7 +55,7 @@ export function createJobService(context: BackupContext, parts: RunParts) {
       if (copyBackupTargetId === backupTargetId) throw invalid('Choose a different target for the copies.')
       const used = (await store.targets.list()).filter(({ id }) => id === backupTargetId || id === copyBackupTargetId)
       for (const target of used) requireWritable(target)
-      return undefined
+      return requireTagProjects(core.level, config)
     },
     async view(jobs) {
       const inventory = await store.inventory()

@@ -1,9 +1,14 @@
+import type { InProject } from '../../core/api/project-id.ts'
 import { type FolderNode, withDescendants } from '../../model/folders/folder.rules.ts'
+import { isSelectedByTag } from '../../model/projects/tag-projects.rules.ts'
 import type { BackupJobConfig } from './job.schema.ts'
 
-export type Selection = Pick<BackupJobConfig, 'allVms' | 'vmIds' | 'tags' | 'folderIds' | 'excludedVmIds'>
+export type Selection = Pick<
+  BackupJobConfig,
+  'allVms' | 'vmIds' | 'tags' | 'tagProjects' | 'folderIds' | 'excludedVmIds'
+>
 
-export interface Selectable {
+export interface Selectable extends InProject {
   id: string
   config: { tags: readonly string[]; folderId?: string | null | undefined }
 }
@@ -18,10 +23,9 @@ export function selectVms<V extends Selectable>(
   folders: readonly FolderNode[],
 ): V[] {
   const [named, excluded] = [new Set(selection.vmIds), new Set(selection.excludedVmIds)]
-  const tags = new Set(selection.tags.map(tag => tag.toLowerCase()))
   const folderIds = new Set(selection.folderIds.flatMap(id => [...withDescendants(folders, id)]))
-  const matches = ({ id, config }: V) =>
-    named.has(id) || folderIds.has(config.folderId ?? '') || config.tags.some(tag => tags.has(tag.toLowerCase()))
+  const matches = (vm: V) =>
+    named.has(vm.id) || folderIds.has(vm.config.folderId ?? '') || isSelectedByTag(selection, vm, vm.config.tags)
   return vms.filter(vm => !excluded.has(vm.id) && (selection.allVms || matches(vm)))
 }
 
@@ -38,7 +42,7 @@ export function whyIncomplete(
   }
   if (lacks(folderIds, existing.folders))
     return 'A folder that it selects has been deleted. Remove it from the selection, and select its former VMs.'
-  if (selected === 0) return 'It selects no VM. Check its tags and folders, or disable it.'
+  if (selected === 0) return 'It selects no VM. Check its tags, their projects and its folders, or disable it.'
   if (lacks(vmIds, existing.vms))
     return 'A VM that it selects has been deleted. Remove it from the selection, and select any VM that replaces it.'
   return null

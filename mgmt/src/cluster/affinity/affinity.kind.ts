@@ -1,5 +1,6 @@
 import { RuleName } from '../../core/api/common.schema.ts'
 import { defineKind } from '../../core/kinds/declarations.ts'
+import { tagProjectsReference } from '../../model/projects/tag-projects.rules.ts'
 import { PlacementRuleConfig } from './affinity.schema.ts'
 
 export const affinityRuleKind = defineKind({
@@ -12,5 +13,5 @@ export const affinityRuleKind = defineKind({
   config: PlacementRuleConfig,
   permissions: { read: 'hosts:read', write: 'settings:write' },
   protects: 'nothing',
-  references: { vmIds: { to: 'vms', ids: config => config.vmIds, weak: true } },
+  references: { vmIds: { to: 'vms', ids: config => config.vmIds, weak: true }, projectIds: tagProjectsReference },
 })

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { ONLY_DEFAULT } from '../../model/projects/tag-projects.rules.ts'
 import { judgeHost, type LocatedVm, problemsOf, type Rule } from './affinity.rules.ts'
 import type { PlacementRuleConfig } from './affinity.schema.ts'
 
@@ -33,6 +34,13 @@ describe('a host for a VM', () => {
     expect(judge([rule('apart', { strength: 'should' })], 'a', vms)).toEqual({ broken: 1, later: 0 })
     expect(judge([rule('apart', { enabled: false })], 'a', vms)).toEqual({ broken: 0, later: 0 })
     expect(judge([rule('apart')], 'a', vms, vm('web-1', 'a'))).toEqual({ broken: 0, later: 0 })
+  })
+
+  it('is not taken away by a VM of another project that has the same tag', () => {
+    const rules = [rule('apart', { tagProjects: ONLY_DEFAULT })]
+    const vms = [vm('web-1', 'a'), vm('customer', 'b', { projectId: 'shop' })]
+    expect(['a', 'b'].map(hostId => judge(rules, hostId, vms).broken)).toEqual([1, 0])
+    expect(judge(rules, 'a', vms, vm('new', '', { projectId: 'shop' })).broken).toBe(0)
   })
 
   it('has those that a rule keeps together with it', () => {

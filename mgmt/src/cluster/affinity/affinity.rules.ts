@@ -1,3 +1,5 @@
+import type { InProject } from '../../core/api/project-id.ts'
+import { coversProject } from '../../model/projects/tag-projects.rules.ts'
 import { isSameZone } from '../zones/zone.rules.ts'
 import type { PlacementRuleConfig, PlacementRuleProblem } from './affinity.schema.ts'
 
@@ -23,7 +25,7 @@ export function withZones(rule: Rule, zoneByHost: ReadonlyMap<string, string>): 
 export const placeOf = ({ zoneByHost }: Rule, hostId: string): string => zoneByHost?.get(hostId) ?? hostId
 
 /** A VM with the host that it is on. */
-export interface LocatedVm {
+export interface LocatedVm extends InProject {
   readonly id: string
   readonly name: string
   readonly tags: readonly string[]
@@ -35,10 +37,15 @@ export interface LocatedVm {
 }
 
 /** A VM to be placed. A new one has neither an id nor a host. */
-export type Candidate = Pick<LocatedVm, 'tags'> & { readonly id?: string | undefined; readonly hostId?: string }
+export type Candidate = Pick<LocatedVm, 'tags' | 'projectId'> & {
+  readonly id?: string | undefined
+  readonly hostId?: string
+}
 
-export const concerns = ({ config }: Pick<Rule, 'config'>, { id, tags }: Pick<Candidate, 'id' | 'tags'>): boolean =>
-  config.enabled && ((id !== undefined && config.vmIds.includes(id)) || tags.some(tag => config.tags.includes(tag)))
+export const concerns = ({ config }: Pick<Rule, 'config'>, vm: Candidate): boolean =>
+  config.enabled &&
+  ((vm.id !== undefined && config.vmIds.includes(vm.id)) ||
+    (vm.tags.some(tag => config.tags.includes(tag)) && coversProject(config.tagProjects, vm)))
 
 /** How well a host satisfies the rules of a VM. */
 export interface Verdict {

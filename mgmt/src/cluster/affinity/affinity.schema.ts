@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, Name, RuleName, Timestamp } from '../../core/api/common.schema.ts'
 import { LIMITS } from '../../model/hardware/limits.rules.ts'
+import { newTagProjects, tagProjects } from '../../model/projects/tag-projects.schema.ts'
 import { TagsInput } from '../../model/vms/vm.schema.ts'
 
 export const RULE_LIMITS = { rules: 200, vms: 200, hosts: 64 } as const
@@ -23,6 +24,7 @@ const settings = {
     .array(z.string().min(1).max(LIMITS.tags.length))
     .max(LIMITS.tags.max)
     .meta({ description: 'the rule also applies to VMs with any of these tags' }),
+  tagProjects,
   hostIds: z.array(Id).max(RULE_LIMITS.hosts).meta({ description: 'only for the type `hosts`' }),
   zones: z
     .array(Name)
@@ -67,6 +69,7 @@ export const PlacementRuleCreate = z.strictObject({
   enabled: settings.enabled.default(true),
   vmIds: settings.vmIds.default([]),
   tags: RuleTags.default([]),
+  tagProjects: newTagProjects,
   hostIds: settings.hostIds.default([]),
   zones: settings.zones,
   scope: settings.scope,
@@ -80,6 +83,7 @@ export const PlacementRuleUpdate = z.strictObject({
   enabled: settings.enabled.optional(),
   vmIds: settings.vmIds.optional(),
   tags: RuleTags.optional(),
+  tagProjects,
   hostIds: settings.hostIds.optional(),
   zones: settings.zones,
   scope: settings.scope,

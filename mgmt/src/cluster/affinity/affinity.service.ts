@@ -2,6 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { HostRoles } from '../../core/api/roles.ts'
 import { asStored, createResourceService, type ResourceCore } from '../../core/kinds/resource.service.ts'
+import { closedToProjects, requireTagProjects } from '../../model/projects/tag-projects.rules.ts'
 import type { Vm } from '../../model/vms/vm.schema.ts'
 import { memberStore } from '../membership/member.store.ts'
 import { isSameZone } from '../zones/zone.rules.ts'
@@ -21,10 +22,7 @@ export function createAffinityService(
   cluster: Pick<MemberPort, 'hostIds' | 'hostName'> & Pick<HostRoles, 'isWitness'> & { vms(): Promise<Vm[]> },
 ) {
   /** `known` is the rule before the change: its hosts may have been removed since. */
-  const validate = (
-    { type, vmIds, tags, hostIds, zones = [] }: PlacementRuleConfig,
-    known?: PlacementRuleConfig,
-  ): undefined => {
+  const validate = ({ type, vmIds, tags, hostIds, zones = [] }: PlacementRuleConfig, known?: PlacementRuleConfig) => {
     const members = cluster.hostIds()
     if (members.length < 2) throw new ApiError('illegal_state', 'Affinity rules require a cluster. Add a host first.')
     if (vmIds.length + tags.length === 0) throw invalid('Choose virtual machines or tags.', 'vmIds')
@@ -48,11 +46,12 @@ export function createAffinityService(
     if (unknown !== undefined) throw invalid(`No host that runs VMs is in the zone ${unknown}.`, 'zones')
   }
 
-  return createResourceService(core, affinityRuleKind, {
+  const plain = createResourceService(core, affinityRuleKind, {
     limit: { max: RULE_LIMITS.rules, advice: 'Delete some, or use tags.' },
     async check(next, before) {
       await validateZones(next.config, before?.config)
-      return validate(next.config, before?.config)
+      validate(next.config, before?.config)
+      return requireTagProjects(core.level, next.config)
     },
     async view(rules): Promise<PlacementRule[]> {
       const [all, zones] = [await currentRules(core.store), await memberStore(core.store).zones()]
@@ -69,4 +68,6 @@ export function createAffinityService(
       })
     },
   })
+  const create: typeof plain.create = body => plain.create(closedToProjects(core.level.current(), body))
+  return { ...plain, create }
 }

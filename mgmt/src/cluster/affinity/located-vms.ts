@@ -18,8 +18,9 @@ export async function locatedVms(
       OFF.includes(power) && phase !== 'creating' ? [`${hostId} ${id}`] : [],
     ),
   )
-  return (await readKind(store, vmKind).list()).map(({ id, name, hostId, config: { tags } }) => ({
+  return (await readKind(store, vmKind).list()).map(({ id, name, hostId, projectId, config: { tags } }) => ({
     id,
+    projectId,
     name,
     tags,
     hostId,

@@ -1,6 +1,7 @@
 import { type Adapted, awaitedVms } from '../../core/restore/references.rules.ts'
 import { entriesOf, readable, SavedName } from '../../core/restore/report.rules.ts'
 import type { Site } from '../../core/restore/restorer.ts'
+import { restoredTagProjects } from '../../model/projects/tag-projects.rules.ts'
 import type { PlacementRuleConfig } from './affinity.schema.ts'
 
 /** A restored rule needs all of its hosts. */
@@ -15,5 +16,8 @@ export function adaptAffinityRule(
     return { obstacle: `There is no host named ${host?.name ?? absent}.` }
   }
   const hostIds = config.hostIds.flatMap(id => site.idOf('hosts', id) ?? [])
-  return { config: { ...config, hostIds }, notes: [awaitedVms(config.vmIds, site)] }
+  return {
+    config: { ...config, ...restoredTagProjects(config, site), hostIds },
+    notes: [awaitedVms(config.vmIds, site)],
+  }
 }

@@ -66,13 +66,14 @@ export function createLoadAverages({ most, restMs }: { most: number; restMs: num
           const [cpuUse, memoryUse] = [mean(samples, each => each.cpu), mean(samples, each => each.memory)]
           return { ...host, accepts: host.problem === null, cpuUse, memoryUse }
         }),
-        vms: on.map(({ id, name, config, state }) => {
+        vms: on.map(({ id, name, projectId, config, state }) => {
           const { samples = [], restsUntil = 0 } = vmSamples.get(id) ?? {}
           // Only running VMs can be live migrated, and the load of one that has just started is not known yet.
           const isResting = state.power !== 'running' || samples.length < most || now < restsUntil
           return {
             id,
             name,
+            projectId,
             tags: config.tags,
             hostId: state.hostId,
             isOn: true,

@@ -29,7 +29,12 @@ export async function verdictsFor(
   return hostId => judgeHost(vm, hostId, rules, vms)
 }
 
-export const candidate = ({ id, hostId, config }: MovingVm): Candidate => ({ id, hostId, tags: config.tags })
+export const candidate = ({ id, hostId, projectId, config }: MovingVm): Candidate => ({
+  id,
+  hostId,
+  projectId,
+  tags: config.tags,
+})
 
 /** Adds the verdict of the affinity rules to each host. */
 export async function withRules(

@@ -20,6 +20,7 @@ export const PlacementQuery = z.strictObject({
   images: list('ids of its ISOs and of the image that its disk is copied from'),
   networks: list('ids of its networks'),
   tags: list('its tags'),
+  projectId: Id.optional(),
   placement: z.enum(['spread', 'pack']).default('spread'),
 })
 export type PlacementQuery = z.infer<typeof PlacementQuery>

@@ -278,7 +278,10 @@ async function judgeHosts(
       problem: capacity.problem ?? reason ?? whyNoSpace(capacity.id, { sizes, diskGiB }, pools) ?? null,
     }
   })
-  return { needs, judged: await withRules(store, { tags: wanted.tags }, { capacities, vms, incoming }) }
+  return {
+    needs,
+    judged: await withRules(store, { projectId: wanted.projectId, tags: wanted.tags }, { capacities, vms, incoming }),
+  }
 }
 
 /** What `chooseForVm` would decide now. */

@@ -10,7 +10,7 @@ import { concerns } from '../affinity/affinity.rules.ts'
 /** A request that hangs delays the next one by at most this long. */
 const TURN_MS = 20_000
 
-const Tagged = z.object({ tags: z.array(z.string()).min(1) })
+const Tagged = z.object({ projectId: z.string().optional(), tags: z.array(z.string()).min(1) })
 
 /**
  * Affinity rules only see VMs that are stored, and Terraform creates several at once. The returned function lets a new VM

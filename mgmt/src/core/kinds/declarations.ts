@@ -137,7 +137,7 @@ export interface KindOptions<C, S extends Scope>
   /** Resources that always exist. They are not stored, and cannot be changed. */
   readonly builtIn?: readonly Resource<NoInfer<C>>[]
   /** By field name. */
-  readonly references?: Readonly<Record<string, Reference<C>>>
+  readonly references?: Readonly<Record<string, Reference<NoInfer<C>>>>
   /** What it gives the VMs that it selects. A request on the kind may end that. Required with a weak reference to VMs or folders. */
   readonly protects?: Protection | 'nothing'
   /** Replaces the standard error for the deletion of a resource that `users` refer to. */

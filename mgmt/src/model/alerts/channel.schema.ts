@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, RuleName, Timestamp } from '../../core/api/common.schema.ts'
 import { parseEndpoint } from '../../core/lib/endpoint.ts'
+import { tagProjects } from '../projects/tag-projects.schema.ts'
 import { TagsInput } from '../vms/vm.schema.ts'
 import { Severity } from './alert.schema.ts'
 
@@ -98,6 +99,7 @@ const fields = {
   enabled: z.boolean(),
   minSeverity: Severity,
   tags: TagsInput.meta({ description: 'only alerts of VMs with any of these tags; empty for all alerts' }),
+  tagProjects,
   sendResolved: z.boolean(),
   email: EmailSettings.nullable(),
   intervalSeconds: z.number().int().min(10).max(86_400).meta({ description: 'of a heartbeat' }),
@@ -135,6 +137,7 @@ export const NotificationChannelCreate = z.strictObject({
   enabled: fields.enabled.default(true),
   minSeverity: fields.minSeverity.default('warning'),
   tags: fields.tags.default([]),
+  tagProjects,
   sendResolved: fields.sendResolved.default(true),
   email: fields.email.default(null),
   intervalSeconds: fields.intervalSeconds.default(60),

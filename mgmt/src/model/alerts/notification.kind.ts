@@ -1,5 +1,6 @@
 import { RuleName } from '../../core/api/common.schema.ts'
 import { defineKind, type Resource } from '../../core/kinds/declarations.ts'
+import { tagProjectsReference } from '../projects/tag-projects.rules.ts'
 import { ChannelConfig } from './channel.schema.ts'
 import { SilenceConfig } from './silence.schema.ts'
 
@@ -16,6 +17,7 @@ export const channelKind = defineKind({
     'config.headers': 'notification-headers',
   },
   permissions: { read: 'settings:read', write: 'settings:write' },
+  references: { projectIds: tagProjectsReference },
 })
 export type Channel = Resource<ChannelConfig>
 
@@ -30,5 +32,5 @@ export const silenceKind = defineKind({
   // Like acknowledging an alert, this is part of an operator's work.
   permissions: { read: 'hosts:read', write: 'tasks:write' },
   protects: 'nothing',
-  references: { vmIds: { to: 'vms', ids: config => config.vmIds, weak: true } },
+  references: { vmIds: { to: 'vms', ids: config => config.vmIds, weak: true }, projectIds: tagProjectsReference },
 })

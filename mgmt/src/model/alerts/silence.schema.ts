@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Id, RuleName, Timestamp } from '../../core/api/common.schema.ts'
+import { tagProjects } from '../projects/tag-projects.schema.ts'
 import { TagsInput } from '../vms/vm.schema.ts'
 
 const ids = () => z.array(Id).max(200)
@@ -11,6 +12,7 @@ export const SilenceConfig = z.strictObject({
   hostIds: ids(),
   vmIds: ids(),
   tags: TagsInput,
+  tagProjects,
   startsAt: time().nullable().meta({ description: 'null for immediately' }),
   endsAt: time(),
 })
@@ -22,6 +24,7 @@ export const SilenceCreate = z.strictObject({
   hostIds: ids().default([]),
   vmIds: ids().default([]),
   tags: TagsInput.default([]),
+  tagProjects,
   startsAt: SilenceConfig.shape.startsAt.default(null),
   endsAt: time(),
 })

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 import { defineKind, defineRecord } from '../../core/kinds/declarations.ts'
+import { tagProjectsReference } from '../projects/tag-projects.rules.ts'
 import { VmScheduleConfig, VmScheduleName } from './vm-schedule.schema.ts'
 
 const Authored = VmScheduleConfig.extend({
@@ -21,6 +22,7 @@ export const vmScheduleKind = defineKind({
     vmIds: { to: 'vms', ids: config => config.vmIds, weak: true },
     excludedVmIds: { to: 'vms', ids: config => config.excludedVmIds, weak: true },
     folderIds: { to: 'folders', ids: config => config.folderIds, weak: true },
+    projectIds: tagProjectsReference,
   },
 })
 

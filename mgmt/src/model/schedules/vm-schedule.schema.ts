@@ -1,6 +1,7 @@
 import { z } from 'zod'
-import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
 import { Schedule } from '../../core/lib/schedule.schema.ts'
+import { newTagProjects, tagProjects } from '../projects/tag-projects.schema.ts'
 import { TagsInput } from '../vms/vm.schema.ts'
 
 export const VmScheduleName = z.string().trim().min(1).max(63)
@@ -14,6 +15,7 @@ export const VmScheduleConfig = z.strictObject({
   schedule: Schedule,
   vmIds: ids,
   tags: TagsInput.meta({ description: 'VMs with any of these tags' }),
+  tagProjects,
   folderIds: ids.meta({ description: 'VMs in these folders, at any depth' }),
   excludedVmIds: ids,
   keep: z.number().int().min(1).max(50).meta({ description: 'snapshots of each VM to keep; older ones are deleted' }),
@@ -27,6 +29,7 @@ export const VmScheduleCreate = VmScheduleConfig.extend({
   enabled: shape.enabled.default(true),
   vmIds: ids.default([]),
   tags: shape.tags.default([]),
+  tagProjects: newTagProjects,
   folderIds: shape.folderIds.default([]),
   excludedVmIds: ids.default([]),
   keep: shape.keep.default(7),
@@ -47,3 +50,12 @@ export const VmSchedule = z.strictObject({
   updatedAt: Timestamp,
 })
 export type VmSchedule = z.infer<typeof VmSchedule>
+
+/** The next run of a schedule that selects a VM. */
+export const ScheduledRun = z.strictObject({
+  action: shape.action,
+  at: Timestamp,
+  scheduleName: VmScheduleName.optional().meta({ description: 'absent for members of projects' }),
+})
+export type ScheduledRun = z.infer<typeof ScheduledRun>
+export const ScheduledRunList = listOf(ScheduledRun)

@@ -8,6 +8,7 @@ import type { RestoreSecret } from '../../core/restore/restore.schema.ts'
 import type { Restorer } from '../../core/restore/restorer.ts'
 import { type ChannelConfig, type ChannelType, NotificationChannel } from '../../model/alerts/channel.schema.ts'
 import { type Channel, channelKind } from '../../model/alerts/notification.kind.ts'
+import { restoredTagProjects } from '../../model/projects/tag-projects.rules.ts'
 import { serverOf } from './channel.rules.ts'
 
 const SavedChannel = z.strictObject({
@@ -49,13 +50,19 @@ export const channelRestorer = (store: KindStore<ChannelConfig, Channel>): Resto
         hasSecret: secret !== '',
         ...(headers && { hasHeaders: true }),
       })),
-    async plan({ report }) {
-      const entries = entriesOf(report, channelKind.name)
+    async plan(site) {
+      const entries = entriesOf(site.report, channelKind.name)
       return planEach({ entries, schema: SavedChannel, existing: await store.list() }, saved =>
         missing(saved, {
           secrets: secretsOf(saved),
           async create({ secrets: { url = null, secret = '', headers } }) {
-            const config = { ...saved.config, url, secret, ...(headers && { headers }) }
+            const config = {
+              ...saved.config,
+              ...restoredTagProjects(saved.config, site),
+              url,
+              secret,
+              ...(headers && { headers }),
+            }
             await store.create({ id: saved.id, name: saved.name, config }, AWAITING_VMS)
             return undefined
           },

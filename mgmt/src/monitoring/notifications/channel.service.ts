@@ -4,6 +4,7 @@ import { createResourceService, type ResourceCore } from '../../core/kinds/resou
 import { checkCaCertificates } from '../../core/lib/certificates.ts'
 import type { DeliveryFailure, NotificationChannel } from '../../model/alerts/channel.schema.ts'
 import { type Channel, channelKind } from '../../model/alerts/notification.kind.ts'
+import { requireTagProjects } from '../../model/projects/tag-projects.rules.ts'
 import { channelIssue, DEFAULT_URLS, divertsSecrets, serverOf } from './channel.rules.ts'
 import { senderOf } from './delivery.rules.ts'
 import type { SentLog } from './sent-log.schema.ts'
@@ -49,7 +50,7 @@ async function check({ config }: Channel): Promise<undefined> {
 export function createChannelService(core: ResourceCore, sentLogs: SentLogStore, cluster: () => Promise<Cluster>) {
   const plain = createResourceService(core, channelKind, {
     limit: { max: 32, advice: 'Delete one first.' },
-    check,
+    check: async channel => (await check(channel)) ?? requireTagProjects(core.level, channel.config),
     async view(channels) {
       const hosts = await cluster()
       return await Promise.all(channels.map(async each => viewOf(each, await sentLogs.get(each.id), hosts)))

@@ -1,7 +1,9 @@
 import type { Cluster } from '../../cluster/cluster.schema.ts'
+import type { InProject } from '../../core/api/project-id.ts'
 import { type Alert, AlertKind, Severity } from '../../model/alerts/alert.schema.ts'
 import type { ChannelConfig } from '../../model/alerts/channel.schema.ts'
 import type { Silence, SilenceConfig } from '../../model/alerts/silence.schema.ts'
+import { isSelectedByTag } from '../../model/projects/tag-projects.rules.ts'
 import { TIMING } from '../alerts/conditions.rules.ts'
 import type { SentLog, SentLogEntry } from './sent-log.schema.ts'
 
@@ -12,32 +14,30 @@ const SETTLE_MS = 60_000
 const [FIRST_RETRY_MS, LAST_RETRY_MS] = [5_000, 300_000]
 const ATTEMPTS_PER_HOST = 2
 
-export interface TaggedAlert extends Alert {
+export interface TaggedAlert extends Alert, InProject {
   tags: readonly string[]
 }
 
 export const rankOf = (severity: Severity | null): number =>
   severity === null ? -1 : Severity.options.indexOf(severity)
 
-const hasAny = (wanted: readonly string[], { tags }: TaggedAlert) =>
-  wanted.some(tag => tags.some(own => own.toLowerCase() === tag.toLowerCase()))
-
 export function silenceStatus({ startsAt, endsAt }: SilenceConfig, now: number): Silence['state']['status'] {
   if (now >= Date.parse(endsAt)) return 'expired'
   return startsAt !== null && now < Date.parse(startsAt) ? 'scheduled' : 'active'
 }
 
-function covers({ alertIds, hostIds, vmIds, tags }: SilenceConfig, alert: TaggedAlert): boolean {
+function covers(silence: SilenceConfig, alert: TaggedAlert): boolean {
+  const { alertIds, hostIds, vmIds, tags } = silence
   const ids = [...alertIds, ...hostIds, ...vmIds]
   if (ids.length + tags.length === 0) return true
-  return ids.includes(alert.id) || ids.includes(alert.resource.id) || hasAny(tags, alert)
+  return ids.includes(alert.id) || ids.includes(alert.resource.id) || isSelectedByTag(silence, alert, alert.tags)
 }
 
 export const isSilenced = (alert: TaggedAlert, silences: readonly SilenceConfig[], now: number): boolean =>
   silences.some(silence => silenceStatus(silence, now) === 'active' && covers(silence, alert))
 
 export interface DeliverySituation {
-  channel: { id: string; config: Pick<ChannelConfig, 'type' | 'minSeverity' | 'tags' | 'sendResolved'> }
+  channel: { id: string; config: Pick<ChannelConfig, 'type' | 'minSeverity' | 'tags' | 'tagProjects' | 'sendResolved'> }
   notified: SentLog['alerts']
   alerts: readonly TaggedAlert[]
   silences: readonly SilenceConfig[]
@@ -53,7 +53,7 @@ export function owedTo({ channel, notified, alerts, silences, now, scale }: Deli
     alert.resource.id !== channel.id &&
     alert.acknowledged === null &&
     rankOf(alert.severity) >= rankOf(minSeverity) &&
-    (tags.length === 0 || hasAny(tags, alert)) &&
+    (tags.length === 0 || isSelectedByTag(channel.config, alert, alert.tags)) &&
     !isSilenced(alert, silences, now)
   // The end of an event means nothing to a reader, but it closes an incident.
   const wantsEnd = ({ kind }: Alert) =>

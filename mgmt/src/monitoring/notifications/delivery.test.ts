@@ -4,6 +4,7 @@ import type { Cluster } from '../../cluster/cluster.schema.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Store } from '../../core/store/store.ts'
+import { ONLY_DEFAULT } from '../../model/projects/tag-projects.rules.ts'
 import {
   type DeliverySituation,
   missedEntries,
@@ -50,6 +51,7 @@ const notified = { [ALERT.id]: ALERT }
 const silenced = (config = {}) => ({
   silences: [{ alertIds: [], hostIds: [], vmIds: [], tags: [], startsAt: null, endsAt: minute(20), ...config }],
 })
+const ownDatabases = { tags: ['db'], tagProjects: ONLY_DEFAULT }
 const ended = { endedAt: minute(5) }
 
 it.each<[string, 'sent' | 'not sent' | 'dropped', Partial<TaggedAlert>, Partial<DeliverySituation>]>([
@@ -62,6 +64,9 @@ it.each<[string, 'sent' | 'not sent' | 'dropped', Partial<TaggedAlert>, Partial<
   ['an acknowledged alert', 'not sent', { acknowledged: { by: 'ada', at: minute(3), comment: '' } }, {}],
   ['an alert in a silence of all', 'not sent', {}, silenced()],
   ['an alert with a silenced tag', 'not sent', {}, silenced({ tags: ['DB'] })],
+  ['a silenced tag in another project', 'sent', { projectId: 'shop' }, silenced(ownDatabases)],
+  ['a tag in another project', 'not sent', { projectId: 'shop' }, { channel: channel(ownDatabases) }],
+  ['a tag in its project', 'sent', {}, { channel: channel(ownDatabases) }],
   ['a silenced alert', 'not sent', {}, silenced({ alertIds: [ALERT.id] })],
   ['an alert while another host is silenced', 'sent', {}, silenced({ hostIds: ['bravo'] })],
   ['an alert before a silence', 'sent', {}, silenced({ startsAt: minute(11) })],

@@ -1,5 +1,6 @@
 import type { Cluster } from '../../cluster/cluster.schema.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
+import { inProjectOf } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import type { Store } from '../../core/store/store.ts'
@@ -50,7 +51,7 @@ export function knownAlerts(store: Store, own: () => Alert[], peers: () => Membe
   }
   const tagged = async (alert: Alert): Promise<TaggedAlert> => {
     const vm = alert.resource.kind === 'vms' ? await vms.get(alert.resource.id) : undefined
-    return { ...alert, tags: vm?.config.tags ?? [] }
+    return { ...alert, ...inProjectOf(vm ?? {}), tags: vm?.config.tags ?? [] }
   }
 
   /** The active ones, and those in a sent log. It does not wait for other hosts: their responses count next time. */

@@ -1,6 +1,6 @@
 import { jobKind } from '../../backups/backup.kind.ts'
 import type { Core } from '../../core/api/ports.ts'
-import { projectIdOf } from '../../core/api/project-id.ts'
+import { inProjectOf, projectIdOf } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { usedByEach } from '../../core/quotas/allocations.ts'
@@ -36,7 +36,7 @@ async function alertsIn(store: Core['store'], port: MonitoringPort) {
   const active = port.alerts().filter(({ endedAt }) => endedAt === null)
   const tagged = active.map(async alert => {
     const vm = alert.resource.kind === 'vms' ? await vms.get(alert.resource.id) : undefined
-    return { ...alert, tags: vm?.config.tags ?? [] }
+    return { ...alert, ...inProjectOf(vm ?? {}), tags: vm?.config.tags ?? [] }
   })
   const silences = (await readKind(store, silenceKind).list()).map(({ config }) => config)
   return alertFamilies(await Promise.all(tagged), silences, Date.now())

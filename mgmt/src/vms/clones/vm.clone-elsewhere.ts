@@ -42,7 +42,7 @@ export async function cloneTo(
     return await cloneVm(context, snapshots, original, wanted, by)
   const { snapshotId, poolId, start } = wanted
   const { config } = snapshotId === undefined ? original : await snapshots.settingsOf(original.id, snapshotId)
-  const clone = { name: wanted.name, hostId: original.hostId, config }
+  const clone = { name: wanted.name, hostId: original.hostId, projectId: original.projectId, config }
   if (spread && poolId !== undefined) {
     await context.checks.pool(poolId)
     if (!(await readKind(context.core.store, poolKind).get(poolId))?.config.shared)

@@ -79,7 +79,7 @@ export function createRelations(
 
     async ofClone(id, config) {
       const source = require(id)
-      const clone = { id: '', config }
+      const clone = { id: '', projectId: source.projectId, config }
       const folders = (await readKind(store, folderKind).list()).map(folder => ({ ...folder, ...folder.config }))
       // A clone joins the groups that name its source.
       const candidate = { vmId: id, projectId: source.projectId, tags: config.tags }

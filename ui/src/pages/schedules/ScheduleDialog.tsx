@@ -1,7 +1,11 @@
+import { useQuery } from '@tanstack/react-query'
 import type { VmSchedule } from '../../../../mgmt/api-types.ts'
 import { selectsNothing } from '../../../../mgmt/src/backups/jobs/selection.rules.ts'
+import { SUPPORTED_LEVEL } from '../../../../mgmt/src/core/level/level.rules.ts'
+import { closedToProjects } from '../../../../mgmt/src/model/projects/tag-projects.rules.ts'
 import { api } from '../../api/client.ts'
 import { byId } from '../../api/current.ts'
+import { queries } from '../../api/queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { ScheduleField } from '../../components/ScheduleField.tsx'
 import { ownZone } from '../../components/schedule.ts'
@@ -52,7 +56,8 @@ export function ScheduleDialog({ existing, onClose }: { existing?: VmSchedule; o
     onSuccess: onClose,
   })
   const { draft, errors } = form
-  const selection = { ...draft, allVms: false }
+  const level = useQuery(queries.cluster()).data?.level.current ?? SUPPORTED_LEVEL
+  const selection = { ...(existing ? draft : closedToProjects(level, draft)), allVms: false }
   const timeErrors = Object.fromEntries(
     Object.entries(errors).map(([path, message]) => [path.replace('schedule.', ''), message]),
   )

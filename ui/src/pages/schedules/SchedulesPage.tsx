@@ -21,10 +21,11 @@ import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { byName } from '../../util/sort.ts'
 import { formatDateTime } from '../../util/time.ts'
 import { useFolders } from '../vms/folders/useFolders.ts'
+import { useTagProjectsText } from '../vms/TagProjectsField.tsx'
 import { ScheduleDialog } from './ScheduleDialog.tsx'
 import { ACTIONS, schedulesQuery } from './schedules.ts'
 
-const HEAD = ['Name', 'Action', 'When', 'VMs', 'Next run', 'Author', '']
+const HEAD = ['Name', 'Action', 'When', 'VMs', 'Tags', 'Next run', 'Author', '']
 
 function Actions({ schedule }: { schedule: VmSchedule }) {
   const { id, name } = schedule
@@ -52,6 +53,7 @@ function Actions({ schedule }: { schedule: VmSchedule }) {
 function ScheduleTable({ schedules }: { schedules: readonly VmSchedule[] }) {
   const vms = useQuery(queries.vms()).data
   const folders = useFolders()
+  const inProjects = useTagProjectsText()
   const rows = schedules.toSorted(byName).map(schedule => {
     const { id, name, config, state } = schedule
     const cells = [
@@ -59,6 +61,7 @@ function ScheduleTable({ schedules }: { schedules: readonly VmSchedule[] }) {
       ACTIONS[config.action].label,
       scheduleText(config.schedule),
       vms && scheduledVms(config, vms, folders).length,
+      `${config.tags.join(', ')}${inProjects(config)}`,
       state.nextAt ? formatDateTime(state.nextAt) : config.enabled ? 'None' : 'Disabled',
       state.author,
       <Actions key={id} schedule={schedule} />,

@@ -1,5 +1,6 @@
 import { RuleName } from '../../../core/api/common.schema.ts'
 import { defineKind } from '../../../core/kinds/declarations.ts'
+import { tagProjectsReference } from '../../../model/projects/tag-projects.rules.ts'
 import { AlertRuleConfig } from './alert-rule.schema.ts'
 
 export const alertRuleKind = defineKind({
@@ -14,5 +15,6 @@ export const alertRuleKind = defineKind({
   references: {
     vmIds: { to: 'vms', ids: config => config.vmIds, weak: true },
     poolIds: { to: 'pools', ids: config => config.poolIds, weak: true },
+    projectIds: tagProjectsReference,
   },
 })

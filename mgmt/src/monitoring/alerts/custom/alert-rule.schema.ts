@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, RuleName, Timestamp } from '../../../core/api/common.schema.ts'
 import { Severity } from '../../../model/alerts/alert.schema.ts'
+import { tagProjects } from '../../../model/projects/tag-projects.schema.ts'
 import { TagsInput } from '../../../model/vms/vm.schema.ts'
 import { METRIC_NAMES } from '../../insights/metrics.rules.ts'
 
@@ -19,6 +20,7 @@ export const AlertRuleConfig = z.strictObject({
   vmIds: ids(),
   poolIds: ids(),
   tags: TagsInput,
+  tagProjects,
   description: z.string().trim().max(400).meta({ description: 'appended to the message of the alert' }),
 })
 export type AlertRuleConfig = z.infer<typeof AlertRuleConfig>

@@ -1,4 +1,6 @@
 import type { Metrics } from '../../../core/api/common.schema.ts'
+import type { InProject } from '../../../core/api/project-id.ts'
+import { isSelectedByTag } from '../../../model/projects/tag-projects.rules.ts'
 import type { Pool } from '../../../storage/storage.schema.ts'
 import { daysUntilFull, type Trend } from '../../insights/forecast.rules.ts'
 import {
@@ -15,7 +17,7 @@ import { describeCondition } from './condition.rules.ts'
 
 type Readings = { [M in MetricName]?: number | undefined }
 
-export interface Watched {
+export interface Watched extends InProject {
   kind: AlertRuleConfig['target']
   id: string
   name: string
@@ -63,11 +65,13 @@ export function poolReadings(
   }
 }
 
-function selects({ enabled, target, hostIds, vmIds, poolIds, tags }: AlertRuleConfig, watched: Watched): boolean {
+function selects(config: AlertRuleConfig, watched: Watched): boolean {
+  const { enabled, target, hostIds, vmIds, poolIds, tags } = config
   if (!enabled || target !== watched.kind) return false
   const ids = [...hostIds, ...vmIds, ...poolIds]
-  const hasTag = (tag: string) => watched.tags?.some(own => own.toLowerCase() === tag.toLowerCase())
-  return ids.length + tags.length === 0 || ids.includes(watched.id) || tags.some(hasTag)
+  return (
+    ids.length + tags.length === 0 || ids.includes(watched.id) || isSelectedByTag(config, watched, watched.tags ?? [])
+  )
 }
 
 /** A metric without a value meets no condition. */

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { DEFAULT_PROJECT_ID } from '../../../core/api/project-id.ts'
 import type { Pool } from '../../../storage/storage.schema.ts'
 import { AlertRuleCreate } from './alert-rule.schema.ts'
 import { loadReadings, poolReadings, ruleProblems, type Watched } from './evaluation.rules.ts'
@@ -40,6 +41,8 @@ it.each([
   [{ target: 'hosts' }, 0],
   [{ tags: ['web'] }, 0],
   [{ tags: ['web', 'db'] }, 1],
+  [{ tags: ['db'], tagProjects: { projectIds: [DEFAULT_PROJECT_ID] } }, 1],
+  [{ tags: ['db'], tagProjects: { scope: 'all-except', projectIds: [DEFAULT_PROJECT_ID] } }, 0],
   [{ metric: 'memoryPercent', threshold: 49 }, 1],
   [{ metric: 'memoryPercent', threshold: 51 }, 0],
   [{ metric: 'diskReadLatencyMs', comparison: 'below' }, 0],

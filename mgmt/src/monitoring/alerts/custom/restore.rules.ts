@@ -1,5 +1,6 @@
 import { type Adapted, awaitedVms } from '../../../core/restore/references.rules.ts'
 import type { Site } from '../../../core/restore/restorer.ts'
+import { restoredTagProjects } from '../../../model/projects/tag-projects.rules.ts'
 import type { AlertRuleConfig } from './alert-rule.schema.ts'
 
 const count = ({ hostIds, poolIds, vmIds, tags }: AlertRuleConfig) => [hostIds, poolIds, vmIds, tags].flat().length
@@ -9,6 +10,7 @@ export function adaptAlertRule({ config: saved }: { config: AlertRuleConfig }, s
   const here = (kind: string, ids: readonly string[]) => ids.flatMap(id => site.idOf(kind, id) ?? [])
   const config = {
     ...saved,
+    ...restoredTagProjects(saved, site),
     hostIds: here('hosts', saved.hostIds),
     poolIds: here('pools', saved.poolIds),
   }

@@ -28,8 +28,9 @@ export const hostRules = ({ id, name, state }: Host, port: MonitoringPort): Sour
 
 export const vmRules = (port: MonitoringPort): Source =>
   source(port, async () =>
-    port.vmsIn('running').map(({ id, name, config }) => ({
+    port.vmsIn('running').map(({ id, name, projectId, config }) => ({
       kind: 'vms',
+      projectId,
       id,
       name,
       tags: config.tags,

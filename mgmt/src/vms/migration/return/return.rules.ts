@@ -6,6 +6,7 @@ interface Located {
   readonly id: string
   readonly name: string
   readonly hostId: string
+  readonly projectId?: string | undefined
   readonly tags: readonly string[]
 }
 

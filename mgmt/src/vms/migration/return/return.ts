@@ -37,7 +37,13 @@ export function createReturns(
     const all = await origins.ofHost(hostId)
     if (all.length === 0) return []
     const vms = inStartOrder(records.complete())
-    const located = vms.map(({ id, name, hostId, config: { tags } }) => ({ id, name, hostId, tags }))
+    const located = vms.map(({ id, name, hostId, projectId, config: { tags } }) => ({
+      id,
+      name,
+      hostId,
+      projectId,
+      tags,
+    }))
     const zones = new Map<string, string>()
     for (const id of [hostId, ...located.map(vm => vm.hostId)]) {
       const zone = core.roles.zoneOf(id)

@@ -7,6 +7,7 @@ import { Input, TextArea } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
 import { TagInput } from '../../vms/TagInput.tsx'
+import { TagProjectsField } from '../../vms/TagProjectsField.tsx'
 import { ItemDialog } from '../ItemDialog.tsx'
 import { bodyOf, CHANNEL_TYPES, type Draft, draftOf, MIN_SEVERITIES } from './channel-form.ts'
 import { DestinationFields } from './DestinationFields.tsx'
@@ -64,6 +65,7 @@ export function ChannelDialog({ channel, onClose }: { channel?: NotificationChan
             <Field label="Tags" hint="Optional. Sends only alerts of VMs with any of these tags.">
               <TagInput value={draft.tags} onChange={tags => change({ tags: [...tags] })} />
             </Field>
+            <TagProjectsField selection={draft} onChange={change} />
           </div>
           <Switch label="Notify when an alert is resolved" {...form.toggle('sendResolved')} />
         </>

@@ -138,6 +138,7 @@ export function bodyOf(draft: Draft, channel: NotificationChannel | undefined) {
     enabled,
     minSeverity,
     tags,
+    ...(draft.tagProjects && { tagProjects: draft.tagProjects }),
     sendResolved,
     useProxy,
     ca: draft.ca.trim() || null,

@@ -12,6 +12,7 @@ import { Select } from '../../../ui/Select.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
 import { VmPicker } from '../../cluster/placement/VmPicker.tsx'
 import { TagInput } from '../../vms/TagInput.tsx'
+import { TagProjectsField } from '../../vms/TagProjectsField.tsx'
 import { ItemDialog } from '../ItemDialog.tsx'
 import { ResourceChecks } from '../ResourceChecks.tsx'
 
@@ -124,6 +125,7 @@ export function AlertRuleDialog({ rule, onClose }: { rule?: AlertRule; onClose: 
           <Field label="Tags" hint="All virtual machines with any of these tags, including those tagged later.">
             <TagInput value={config.tags} onChange={tags => change({ tags: [...tags] })} />
           </Field>
+          <TagProjectsField selection={config} onChange={change} />
         </>
       )}
       <Field label="Description" hint="Optional. Shown in the alert, for example to say what to do.">

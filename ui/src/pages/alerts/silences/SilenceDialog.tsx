@@ -8,6 +8,7 @@ import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { VmPicker } from '../../cluster/placement/VmPicker.tsx'
 import { TagInput } from '../../vms/TagInput.tsx'
+import { TagProjectsField } from '../../vms/TagProjectsField.tsx'
 import { ItemDialog } from '../ItemDialog.tsx'
 import { ResourceChecks } from '../ResourceChecks.tsx'
 import { useSelectionText } from '../useSelectionText.ts'
@@ -86,6 +87,7 @@ export function SilenceDialog({ silence, alert, onClose }: Props) {
           <Field label="Tags" hint="All virtual machines with any of these tags.">
             <TagInput value={selection.tags} onChange={tags => change({ tags: [...tags] })} />
           </Field>
+          <TagProjectsField selection={selection} onChange={change} />
         </>
       )}
     </ItemDialog>

@@ -1,6 +1,8 @@
 import { useQuery } from '@tanstack/react-query'
 import { type Selection, selectVms } from '../../../../../mgmt/src/backups/jobs/selection.rules.ts'
+import { type InProject, projectIdOf } from '../../../../../mgmt/src/core/api/project-id.ts'
 import { folderPath } from '../../../../../mgmt/src/model/folders/folder.rules.ts'
+import { useProjects } from '../../../api/access-queries.ts'
 import { queries } from '../../../api/queries.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
@@ -10,6 +12,7 @@ import { plural } from '../../../util/units.ts'
 import { VmPicker } from '../../cluster/placement/VmPicker.tsx'
 import { useFolders } from '../../vms/folders/useFolders.ts'
 import { TagInput } from '../../vms/TagInput.tsx'
+import { TagProjectsField } from '../../vms/TagProjectsField.tsx'
 
 type Props = {
   value: Selection
@@ -30,10 +33,17 @@ export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Prop
   const folders = useFolders()
   const selected = selectVms(value, useQuery(queries.vms()).data ?? [], folders)
   const cutOff = selected.filter(({ state }) => onlyHostIds.some(id => id !== state.hostId))
+  const projects = useProjects()
+  const projectOf = (item: InProject) => projects.find(({ id }) => id === projectIdOf(item))?.name
+  const inProject = (name: string, item: InProject) => (projects.length < 2 ? name : `${name} (${projectOf(item)})`)
   const names = selected
     .slice(0, MAX_NAMED)
-    .map(({ name }) => name)
+    .map(vm => inProject(vm.name, vm))
     .join(', ')
+  const labelOf = (id: string) => {
+    const folder = folders.find(each => each.id === id)
+    return folder ? inProject(folderPath(folders, id), folder) : 'A deleted folder'
+  }
   const folderIds = [...new Set([...folders.map(({ id }) => id), ...value.folderIds])]
   const toggle = (id: string, isOn: boolean) =>
     onChange({ folderIds: isOn ? [...value.folderIds, id] : value.folderIds.filter(each => each !== id) })
@@ -53,13 +63,14 @@ export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Prop
           <Field label="Tags" hint="VMs with any of these tags, including those tagged later.">
             <TagInput value={value.tags} onChange={tags => onChange({ tags: [...tags] })} />
           </Field>
+          <TagProjectsField selection={value} onChange={onChange} />
           {folderIds.length > 0 && (
             <fieldset className="flex max-h-40 flex-wrap gap-x-4 gap-y-1.5 overflow-y-auto sm:col-span-2">
               <legend className="mb-1.5 text-sm font-medium">Folders</legend>
               {folderIds.map(id => (
                 <Checkbox
                   key={id}
-                  label={folderPath(folders, id) || 'A deleted folder'}
+                  label={labelOf(id)}
                   checked={value.folderIds.includes(id)}
                   onChange={isOn => toggle(id, isOn)}
                 />
@@ -76,7 +87,8 @@ export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Prop
       />
       <p className="text-xs text-ink-2">
         {selected.length === 0 ? 'No VM matches yet.' : `Currently ${plural(selected.length, 'VM')}: ${names}`}
-        {selected.length > MAX_NAMED && ', …'}
+        {selected.length > MAX_NAMED &&
+          `, …${projects.length < 2 ? '' : ` in ${[...new Set(selected.map(projectOf))].join(', ')}`}`}
       </p>
       {cutOff.length > 0 && (
         <Notice tone="warn" title={`${plural(cutOff.length, 'VM')} cannot reach the target`}>

@@ -1,6 +1,7 @@
 import type { Cluster, PlacementRule } from '../../../../../mgmt/api-types.ts'
 import { zonesOf } from '../../../../../mgmt/src/cluster/zones/zone.rules.ts'
 import { runsVms } from '../../../../../mgmt/src/model/members/role.rules.ts'
+import { closedToProjects } from '../../../../../mgmt/src/model/projects/tag-projects.rules.ts'
 import { api } from '../../../api/client.ts'
 import { byId } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
@@ -11,6 +12,7 @@ import { Input } from '../../../ui/Input.tsx'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
 import { TagInput } from '../../vms/TagInput.tsx'
+import { TagProjectsField } from '../../vms/TagProjectsField.tsx'
 import { RULE_TYPES } from './rule-labels.ts'
 import { VmPicker } from './VmPicker.tsx'
 
@@ -88,6 +90,7 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
       <Field label="Tags" hint="All virtual machines with any of these tags, including those tagged later.">
         <TagInput value={config.tags} onChange={tags => change({ tags: [...tags] })} />
       </Field>
+      <TagProjectsField selection={rule ? config : closedToProjects(cluster.level.current, config)} onChange={change} />
       {config.type === 'hosts' && (
         <fieldset className="flex flex-col gap-1.5">
           <legend className="mb-1.5 text-sm font-medium">Hosts</legend>

@@ -1,5 +1,6 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import type { PlacementPreview } from '../../../../../mgmt/api-types.ts'
+import { projectStore } from '../../../api/chosen-project.ts'
 import { read } from '../../../api/query.ts'
 import { PlanView } from '../../../plan/PlanView.tsx'
 import { type Plan, plainObstacle } from '../../../plan/plan.ts'
@@ -27,6 +28,7 @@ function queryOf({ draft, platform }: VmCreateForm) {
     images: [disk?.imageId, vm.cdromImageId, vm.driversImageId].filter(id => id).join(),
     networks: nics.map(({ networkId }) => networkId).join(),
     tags: tags.join(),
+    projectId: vm.projectId ?? projectStore.get()?.id,
     placement: draft.placement,
   }
 }
