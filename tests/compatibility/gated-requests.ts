@@ -14,7 +14,16 @@ interface Request {
 
 /** One request for each place where a setting of feature level 5 can be given. They can change what `populate` has stored. */
 async function requestsOfLevel5(_api: ApiClient, _vmName: string): Promise<Request[]> {
-  return [{ method: 'POST', path: '/cluster/rolling-restart', body: { force: true }, onlyRefused: true }]
+  const inDefault = { name: 'in-default', tags: ['unused'], tagProjects: { projectIds: ['default'] } }
+  return [
+    { method: 'POST', path: '/cluster/rolling-restart', body: { force: true }, onlyRefused: true },
+    { method: 'POST', path: '/schedules', body: { ...inDefault, action: 'start', schedule: { every: 'day' } } },
+    {
+      method: 'POST',
+      path: '/alert-rules',
+      body: { ...inDefault, target: 'vms', metric: 'cpuPercent', threshold: 99 },
+    },
+  ]
 }
 
 const send = (api: ApiClient, { method, path, body }: Request) =>

@@ -38,6 +38,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'named-datastore-mappings': 5,
   'forced-rolling-restart': 5,
   'pool-holds': 5,
+  'tag-projects': 5,
 }
 
 const ApiInfo = z
