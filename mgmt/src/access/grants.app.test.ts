@@ -106,6 +106,28 @@ describe('a grant', () => {
   })
 })
 
+it('a grant names the project and the folders of its scope, and that its VM was deleted', async () => {
+  await admin.createVm({ name: 'passing', projectId: 'shop', folderId: 'inner', memoryMiB: 256 })
+  await granted('on-passing', { name: 'on-passing', roleId: 'viewer', vmId: 'passing' })
+  const state = async () => (await admin.get('/grants/on-passing')).state
+  expect(await state()).toMatchObject({ scope: { name: 'passing' }, scopePath: ['shop', 'outer', 'inner'] })
+  await admin.completed(admin.send('DELETE', '/vms/passing'))
+  expect(await state()).toMatchObject({ scope: { name: '(deleted)' }, scopePath: [] })
+})
+
+it('the events of a member announce that one of their grants was revoked', async () => {
+  const grants = ['shop', 'lab'].map(projectId => ({ name: `watch-${projectId}`, roleId: 'viewer', projectId }))
+  const headers = await tokenWith(admin, 'watcher', ...grants)
+  const stream = (await t.app.inject({ url: '/api/v1/events', headers, payloadAsStream: true })).stream()
+  let text = ''
+  stream.on('data', more => {
+    text += more
+  })
+  await admin.send('DELETE', '/grants/watch-lab')
+  await expect.poll(() => text, { timeout: 10_000 }).toContain('event: lost')
+  stream.destroy()
+})
+
 describe('a token', () => {
   it('never exceeds its owner, nor does one that it creates', async () => {
     const boss = await newUser('boss', 'administrator')

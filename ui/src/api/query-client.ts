@@ -1,4 +1,4 @@
-import { QueryClient } from '@tanstack/react-query'
+import { QueryCache, QueryClient } from '@tanstack/react-query'
 import { ApiFailure } from './errors.ts'
 
 /** True for errors that may be gone on a retry: no response, or a temporary problem of the service. */
@@ -8,6 +8,12 @@ function isTransient(error: unknown): boolean {
 
 /** Cache of all server state. Events keep it up to date, so data does not become stale for a while. */
 export const queryClient = new QueryClient({
+  queryCache: new QueryCache({
+    // A failed query keeps its earlier data, which would leave what was withdrawn in the search and the tree.
+    onError(error, query) {
+      if (error instanceof ApiFailure && error.code === 'forbidden') query.setState({ data: undefined })
+    },
+  }),
   defaultOptions: {
     queries: {
       staleTime: 30_000,

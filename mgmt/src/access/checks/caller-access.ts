@@ -5,6 +5,7 @@ import type { Principal } from '../../core/api/http.ts'
 import { UnresolvedNameError } from '../../core/http/names.ts'
 import { describeLosses } from '../../core/loss/acceptance.ts'
 import { LossDetails } from '../../core/loss/loss.schema.ts'
+import { reachOf } from '../grants/rights.rules.ts'
 import { type CheckContext, callOf } from './context.ts'
 import { redacted, redactedDetails, redactedText, type Sight } from './redaction.rules.ts'
 import { sightOf } from './sight.ts'
@@ -41,6 +42,7 @@ export const accessOf = (context: CheckContext, request: FastifyRequest): Caller
   has: permission => callOf(context, request).caller.has(permission),
   isMember: () => callOf(context, request).isMember,
   consumer: () => context.consumers.of(request.principal as Principal),
+  reach: () => reachOf(context.policy.rightsOf(request.principal as Principal)),
 
   listFilter() {
     const { caller, operation, permission, isMember } = callOf(context, request)

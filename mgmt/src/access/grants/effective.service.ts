@@ -39,7 +39,7 @@ export function createEffectiveService(
         return { ...reason, grantId: id, through: holder.id === subject.id ? null : holder }
       })
     const ownRole = token && !token.personal ? token.role : role
-    const own = ownRole === 'none' ? [] : [{ role: ownRole, scope: null, grantId: null, through: null }]
+    const own = ownRole === 'none' ? [] : [{ role: ownRole, scope: null, scopePath: [], grantId: null, through: null }]
     return [{ subject, permissions, reasons: [...own, ...granted] }]
   }
 

@@ -60,12 +60,16 @@ export const GrantCreate = GrantConfig.extend({ name: Name.optional().meta({ des
 export const GrantUpdate = z.strictObject({ name: Name, roleId: Id }).partial()
 
 const Scope = ResourceRef.nullable().meta({ description: 'null for the installation' })
+const ScopePath = z
+  .array(z.string())
+  .meta({ description: 'names of the project and the folders that contain the scope' })
 
 export const Grant = resourceWith(GrantConfig).extend({
   state: z.strictObject({
     subject: ResourceRef,
     role: z.string(),
     scope: Scope,
+    scopePath: ScopePath,
     isOutsider: z.boolean().optional().meta({
       description: 'for a grant on a VM: its holder has no grant on the project of that VM, or on a folder in it',
     }),
@@ -82,6 +86,7 @@ export const EffectiveAccess = z.strictObject({
     z.strictObject({
       role: z.string(),
       scope: Scope,
+      scopePath: ScopePath,
       grantId: Id.nullable().meta({ description: 'null for the role of the user or token itself' }),
       through: ResourceRef.nullable().meta({ description: 'a group of the user, or the owner of a personal token' }),
     }),

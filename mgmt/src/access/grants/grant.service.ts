@@ -45,10 +45,15 @@ export function createGrantServices(core: ResourceCore, policy: Policy, inventor
     }
     const token = { kind: 'tokens', id: tokenId, name: directory.token(tokenId)?.name ?? DELETED }
     const kind = vmId ? 'vms' : folderId ? 'folders' : 'projects'
+    const found = inventory.find(scopeId ?? '')
+    // The inventory remembers what was deleted, without its config.
+    const item = found?.config === undefined ? undefined : found
+    const containers = item ? inventory.pathOf(item).filter(id => id !== item.id) : []
     return {
       subject: user ? { kind: 'users', id: user, name: user } : group || token,
       role: policy.roles.get(config.roleId)?.name ?? DELETED,
-      scope: scopeId === undefined ? null : { kind, id: scopeId, name: inventory.find(scopeId)?.name ?? DELETED },
+      scope: scopeId === undefined ? null : { kind, id: scopeId, name: item?.name ?? DELETED },
+      scopePath: containers.reverse().map(id => inventory.find(id)?.name ?? DELETED),
     }
   }
   const checkGrant = async ({ id, config }: Resource<GrantConfig>) => {

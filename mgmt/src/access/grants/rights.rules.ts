@@ -1,4 +1,4 @@
-import type { Permission } from '../../core/api/permissions.ts'
+import { PERMISSIONS, type Permission } from '../../core/api/permissions.ts'
 import type { GrantConfig } from './grant.schema.ts'
 import { SCOPED } from './roles.rules.ts'
 
@@ -52,4 +52,15 @@ export function limitedBy(own: Rights, owner: Rights): Rights {
   }
   limited.set(own, { owner, both })
   return both
+}
+
+const reaches = new WeakMap<Rights, string>()
+
+/** The same text for rights that allow the same. */
+export function reachOf(rights: Rights): string {
+  const whereAllowed = (permission: Permission) =>
+    rights.allows(permission, []) || [...rights.scopesOf(permission)].sort()
+  const reach = reaches.get(rights) ?? JSON.stringify(PERMISSIONS.map(whereAllowed))
+  reaches.set(rights, reach)
+  return reach
 }

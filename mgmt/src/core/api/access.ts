@@ -54,6 +54,8 @@ export interface CallerAccess {
   /** Undefined for an event that is hidden from the caller. */
   shownEvent(event: ApiEvent): ApiEvent | undefined
   shownError(error: ApiError): ApiError
+  /** A text that changes whenever the caller gains or loses a permission anywhere. */
+  reach(): string
 }
 
 /** Those who may use the customer port. It is always current. */

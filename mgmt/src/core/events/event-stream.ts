@@ -8,6 +8,8 @@ export interface EventStreamOptions extends ServerSentOptions {
   after: number | undefined
   /** An event as this client may see it, if at all. */
   shown: (event: ApiEvent) => ApiEvent | undefined
+  /** Changes with what this client may see, for which there are no events. */
+  reach?: () => string | undefined
 }
 
 const frame = (id: number, event: string, data: unknown): string =>
@@ -16,10 +18,17 @@ const frame = (id: number, event: string, data: unknown): string =>
 /**
  * Server-Sent Events. The first event is `ready`, or `lost` when the events after `Last-Event-ID` are no longer
  * buffered or are too many: the client then fetches everything again. Both carry the number at which the stream
- * continues.
+ * continues. `lost` is also sent later, when the client has gained or lost access.
  */
 export function eventStream(hub: NumberedEventHub, options: EventStreamOptions): Readable {
-  const { stream, send, ended } = serverSentEvents(options)
+  let reach = options.reach?.()
+  const stillAllowed = () => {
+    const before = reach
+    reach = options.reach?.()
+    if (reach !== before) send(frame(hub.seq, 'lost', {}))
+    return options.stillAllowed()
+  }
+  const { stream, send, ended } = serverSentEvents({ ...options, stillAllowed })
   const listener = (event: ApiEvent) => {
     const shown = options.shown(event)
     if (shown !== undefined) send(frame(shown.seq, shown.type, shown))

@@ -46,7 +46,7 @@ export const eventRoutes =
       operationId: 'followEvents',
       summary: 'Follow what changes (Server-Sent Events)',
       description:
-        'The first event is `ready`, or `lost` when the events after `Last-Event-ID` are gone: then fetch everything again. `ready` has `unchangedMs`, the time since the last change: responses that were requested within that time are still current.',
+        'The first event is `ready`, or `lost` when the events after `Last-Event-ID` are gone: then fetch everything again. `lost` is also sent when your grants change. `ready` has `unchangedMs`, the time since the last change: responses that were requested within that time are still current.',
       produces: ['text/event-stream'],
       eventData: ApiEvent,
       headers: Headers,
@@ -71,6 +71,7 @@ export const eventRoutes =
             if (isMember && hub.isRelayed(event)) return undefined
             return request.access === undefined ? event : request.access.shownEvent(event)
           },
+          reach: () => request.access?.reach(),
           stillAllowed: () => request.stillAllowed(),
           heartbeatMs: isMember ? MEMBER_HEARTBEAT_MS : heartbeatMs,
           maxBuffered,

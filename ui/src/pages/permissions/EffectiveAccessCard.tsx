@@ -6,10 +6,10 @@ import { accessQueries } from '../../api/access-queries.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
-import { permissionsText, refText } from './labels.ts'
+import { permissionsText, refText, scopeText } from './labels.ts'
 
-const reasonText = ({ role, scope, through }: EffectiveAccess['reasons'][number]) =>
-  `${role} on ${refText(scope)}${through ? `, through ${refText(through)}` : ''}`
+const reasonText = ({ role, through, ...where }: EffectiveAccess['reasons'][number]) =>
+  `${role} on ${scopeText(where)}${through ? `, through ${refText(through)}` : ''}`
 
 /** Who can do what here, and why. */
 export function EffectiveAccessCard({ scope, children }: { scope: GrantScope; children?: ReactNode }) {

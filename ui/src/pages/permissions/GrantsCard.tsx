@@ -9,7 +9,7 @@ import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { GrantDialog } from './GrantDialog.tsx'
-import { refText } from './labels.ts'
+import { refText, scopeText } from './labels.ts'
 import { RowActions } from './RowActions.tsx'
 
 /** The grants on one project or VM; without `scope`, all of them. */
@@ -28,17 +28,23 @@ export function GrantsCard({ scope }: { scope?: GrantScope }) {
         {grants => (
           <SimpleTable
             label="Grants"
-            head={['To', 'Role', 'On', '']}
+            head={['To', 'Role', 'On', 'Name', '']}
             empty="No roles are granted here."
             rows={grants
               .filter(({ state }) => scope === undefined || Object.values(scope).includes(state.scope?.id ?? ''))
-              .map(({ id, state }) => ({
+              .map(({ id, name, state }) => ({
                 key: id,
                 cells: [
                   refText(state.subject),
                   state.role,
-                  refText(state.scope),
-                  <RowActions key="actions" kind="grants" id={id} name={`${state.role} from ${state.subject.name}`} />,
+                  scopeText(state),
+                  name,
+                  <RowActions
+                    key="actions"
+                    kind="grants"
+                    id={id}
+                    name={`${state.role} from ${state.subject.name} on ${scopeText(state)}`}
+                  />,
                 ],
               }))}
           />

@@ -42,3 +42,7 @@ const NOUNS: Record<string, string> = {
 /** A subject or a scope: "group developers", "project shop". */
 export const refText = (ref: Grant['state']['scope']): string =>
   ref === null ? 'the installation' : `${NOUNS[ref.kind]} ${ref.name}`
+
+/** "folder shop / office / web": names are unique only within their project and folder. */
+export const scopeText = ({ scope, scopePath }: Pick<Grant['state'], 'scope' | 'scopePath'>): string =>
+  refText(scope && { ...scope, name: [...scopePath, scope.name].join(' / ') })
