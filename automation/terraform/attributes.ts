@@ -10,13 +10,16 @@ const SECRETS_VERSION = setting('secretsVersion', 'integer', 'change it to send 
 })
 
 const SECRET_FILE = setting('secretFile', 'string', 'a local file that gets the secret, instead of the state')
+const SECRET_IN_STATE = setting('secretInState', 'boolean', 'stores the secret in the state, in plain text', {
+  option: true,
+})
 
 /** The settings of a resource, and what Terraform adds to them. */
 export const attributesOf = ({ settings, state }: Resource): Setting[] => [
   setting('id', 'string', 'its id', { computed: true }),
   ...settings,
   ...(settings.some(hasSecret) ? [SECRETS_VERSION] : []),
-  ...(settings.some(each => each.issued) ? [SECRET_FILE] : []),
+  ...(settings.some(each => each.issued) ? [SECRET_FILE, SECRET_IN_STATE] : []),
   ...(state.length > 0
     ? [setting('state', 'object', 'what the host observes', { computed: true, fields: state, from: ['state'] })]
     : []),

@@ -3,7 +3,7 @@ import type { Api } from './apply/api.ts'
 import { IMAGE, planImage } from './apply/image.ts'
 import { type Job, type Observation, type Operations, PLAIN } from './apply/operations.ts'
 import { addressOf, locate, readExisting, readItem, readResource, resolveNames, withFingerprint } from './apply/read.ts'
-import { TOKEN } from './apply/tokens.ts'
+import { planToken, TOKEN } from './apply/tokens.ts'
 import { VM } from './apply/vm.ts'
 import { planVmWithHost } from './apply/vm-plan.ts'
 import { attributeName, attributesOf } from './attributes.ts'
@@ -89,6 +89,7 @@ export async function plan(api: Api | undefined, instance: Instance, config: Val
     api && prior ? await resolveNames(api, resource, config, { state: prior, stored: storedOf(instance) }) : config
   const input = { config, resolved: resource.name === 'certificate' ? withFingerprint(named) : named, prior, memory }
   if (resource.name === 'image') return await planImage(resource, input)
+  if (resource.name === 'token') return planToken(resource, input)
   if (resource.name !== 'vm') return planResource(resource, input)
   return api ? await planVmWithHost(api, resource, input) : planVm(resource, input)
 }

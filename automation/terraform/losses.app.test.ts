@@ -92,6 +92,14 @@ it('only replaces a volume if the loss of its data is accepted', async () => {
   expect((await volume.plan({ ...thick, accept_loss: ['data'] })).action).toBe('replace')
 })
 
+it('puts the secret of a token into the state only if it is told to', async () => {
+  const config = { name: 'in-state', role: 'viewer' }
+  await expect(created('token', config)).rejects.toThrow('set secret_in_state = true')
+  const token = await created('token', { ...config, secret_in_state: true })
+  expect(token.state?.secret).toMatch(/^lqx_/)
+  expect((await token.plan({ ...config, role: 'operator' })).errors.join()).toContain('secret_file is required')
+})
+
 it('returns to the default memory limit when the argument is removed, and not to none', async () => {
   const settings = await created('memory_settings', { limit_percent: 150 })
   await (await settings.plan({})).apply()

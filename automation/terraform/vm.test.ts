@@ -224,7 +224,7 @@ describe('the provider', { timeout: 300_000 }, () => {
     configure(
       block('vm', 'lost', 'disks = [{ size_gib = 1 }]'),
       block('folder', 'lost'),
-      block('token', 'lost', 'role = "viewer"'),
+      block('token', 'lost', 'role = "viewer"', 'secret_in_state = true'),
       block('user', 'lost', 'role = "viewer"', 'password_wo = "a long password"'),
     )
     await tofu.apply(proxy.env)

@@ -3,10 +3,23 @@ import { join } from 'node:path'
 import { uniqueTokenName } from '../../client/token-names.ts'
 import type { Resource, Setting, Values } from '../../resources/model.ts'
 import { memoryOf } from '../plan/memory.ts'
+import { type Plan, type PlanInput, planResource } from '../plan/plan.ts'
+import { invalid } from '../plan/validate.ts'
 import type { Api } from './api.ts'
 import { type Job, type Operations, PLAIN } from './operations.ts'
 
 /** Two ways to keep the secret of an API token out of the state: a file, and a token that only exists during a run. */
+
+const NO_PLACE =
+  'is required, or the secret would be in the state in plain text. To accept that, set secret_in_state = true'
+
+/** A new token has to say where its secret goes. */
+export function planToken(resource: Resource, input: PlanInput): Plan {
+  const plan = planResource(resource, input)
+  const isIssued = input.prior === null || plan.replace.length > 0
+  if (!isIssued || input.config.secretFile || input.config.secretInState) return plan
+  return { ...plan, problems: [...plan.problems, invalid(['secret_file'], NO_PLACE)] }
+}
 
 export const TOKEN: Operations = {
   ...PLAIN,

@@ -34,7 +34,13 @@ export function everyResource(prepare: () => Promise<Site>, except: readonly str
     const blocks = resources.map(({ name, settings }) => {
       const { values, change, after = [] } = site.examples[name] ?? {}
       const order = name === 'cluster_member' ? [] : ['cluster_member', ...after]
-      const block = { ...values, ...(isChanged && change), depends_on: order.map(each => `limiquantix_${each}.it`) }
+      const secret = name === 'token' && { secret_in_state: true }
+      const block = {
+        ...values,
+        ...secret,
+        ...(isChanged && change),
+        depends_on: order.map(each => `limiquantix_${each}.it`),
+      }
       return [`limiquantix_${name}`, { it: asArguments(settings, block) }]
     })
     tofu.write('main.tf.json', JSON.stringify({ resource: Object.fromEntries(blocks), ...more }, undefined, 1))
