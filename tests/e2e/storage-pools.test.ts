@@ -305,7 +305,7 @@ describe('storage pools', () => {
     await page.getByText('Holds sdb1 "photos" (ntfs)').waitFor()
     await at.visitor.screenshot('e2e disks of a host')
     expect(await at.visitor.findingsInBothThemes()).toEqual([])
-    await page.getByRole('button', { name: 'Erase /dev/sdb…' }).click()
+    await page.getByRole('button', { name: 'Erase partitions of /dev/sdb…' }).click()
     const question = page.getByRole('alertdialog')
     await question.getByRole('textbox').fill('ata-Simulated_HDD_PHOTOS')
     await question.getByRole('button', { name: 'Erase' }).click()

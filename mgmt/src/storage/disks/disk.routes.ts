@@ -20,7 +20,7 @@ export const diskRoutes =
 
     task('POST /hosts/:id/disks/:disk/actions/wipe', {
       operationId: 'wipeHostDisk',
-      summary: 'Erase a disk that is not in use',
+      summary: 'Erase the partitions of a disk that is not in use, without overwriting its data',
       params: DiskParams,
       body: WipeDisk,
       permission: 'storage:write',

@@ -61,10 +61,11 @@ export function removalEffect(pool: Pool): string {
     return 'The data on its disks is kept. You can erase them on the host’s Disks tab.'
   if (source?.type === 'lvm-thin' && source.group !== undefined)
     return `The volume group ${source.group} is kept, including volumes created with other tools.`
-  if (source?.type === 'shared-disk') return 'All hosts stop using it. Its disk is erased and can be reused.'
+  if (source?.type === 'shared-disk')
+    return 'All hosts stop using it. Its disk is erased and can be reused, but not overwritten.'
   return pool.config.shared && !isCluster(pool)
     ? 'All hosts disconnect from it. Other data there is not deleted.'
-    : 'Its disks are erased and can be reused.'
+    : 'Its disks are erased and can be reused, but not overwritten.'
 }
 
 /** Whether volume recovery is offered. In a Ceph cluster that was created here, every volume has a record. */

@@ -26,9 +26,9 @@ const HEALTH: Record<HostDisk['health'], { tone: Tone; label: string }> = {
 }
 
 const question = (disk: HostDisk) => ({
-  title: `Erase ${disk.path}?`,
+  title: `Erase the partitions of ${disk.path}?`,
   message: eraseWarning(disk),
-  action: 'Erase',
+  action: 'Erase partitions',
   typeName: disk.id,
 })
 
@@ -37,7 +37,7 @@ export function DisksTab({ host }: { host: Host }) {
   const query = useQuery(queries.disks(host.id))
   const denied = useDenied('storage:write')
   const wipe = useAction({
-    title: (disk: HostDisk) => `Erase ${disk.path}`,
+    title: (disk: HostDisk) => `Erase the partitions of ${disk.path}`,
     run: (disk: HostDisk) =>
       api('POST', '/hosts/{id}/disks/{disk}/actions/wipe', {
         params: { id: host.id, disk: disk.id },
@@ -76,12 +76,12 @@ export function DisksTab({ host }: { host: Host }) {
                   </span>,
                   <Button
                     key="w"
-                    aria-label={`Erase ${disk.path}…`}
+                    aria-label={`Erase partitions of ${disk.path}…`}
                     busy={wipe.isPending && wipe.variables.id === disk.id}
                     disabledReason={denied ?? whyNotWipe(disk)}
                     onClick={() => void askToConfirm(disk)}
                   >
-                    Erase…
+                    Erase partitions…
                   </Button>,
                 ],
               }))}

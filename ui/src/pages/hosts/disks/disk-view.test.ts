@@ -19,7 +19,7 @@ const disk: HostDisk = {
 
 it('the warning before a disk is erased names others that lose their data with it', () => {
   expect(eraseWarning(disk)).toBe(
-    'EVERYTHING on this disk will be lost: LVM2_member without partitions. This cannot be undone.',
+    'EVERYTHING on this disk will be lost: LVM2_member without partitions. This cannot be undone. The data is not overwritten, and stays readable with recovery tools.',
   )
   expect(eraseWarning({ ...disk, partners: ['/dev/sdc', '/dev/sdd'] })).toContain('with /dev/sdc, /dev/sdd')
 })

@@ -30,5 +30,5 @@ export function eraseWarning({ contents, partners = [], poolOwner }: HostDisk): 
   const others = partners.join(', ')
   const group = others && ` It is in a RAID array or volume group with ${others}, whose data may be lost too.`
   const pool = poolOwner ? ' It contains a pool that another host may still be using.' : ''
-  return `EVERYTHING on this disk will be lost: ${contents}.${group}${pool} This cannot be undone.`
+  return `EVERYTHING on this disk will be lost: ${contents}.${group}${pool} This cannot be undone. The data is not overwritten, and stays readable with recovery tools.`
 }
