@@ -236,6 +236,7 @@ export type AlertRuleConfig = {
   vmIds: string[]
   poolIds: string[]
   tags: string[]
+  tagProjects?: tagProjects | undefined
   /** appended to the message of the alert */
   description: string
 }
@@ -254,6 +255,7 @@ export type AlertRuleCreate = {
   vmIds?: string[] | undefined
   poolIds?: string[] | undefined
   tags?: string[] | undefined
+  tagProjects?: tagProjectsInput | undefined
   /** appended to the message of the alert */
   description?: string | undefined
   name: string
@@ -279,6 +281,7 @@ export type AlertRuleUpdate = {
   vmIds?: string[] | undefined
   poolIds?: string[] | undefined
   tags?: string[] | undefined
+  tagProjects?: tagProjectsInput | undefined
   /** appended to the message of the alert */
   description?: string | undefined
   name?: string | undefined
@@ -716,6 +719,7 @@ export type BackupJobConfig = {
   vmIds: string[]
   /** VMs with any of these tags */
   tags: string[]
+  tagProjects?: tagProjects | undefined
   /** VMs in these folders, at any depth */
   folderIds: string[]
   excludedVmIds: string[]
@@ -756,6 +760,7 @@ export type BackupJobCreate = {
   vmIds?: string[] | undefined
   /** VMs with any of these tags */
   tags?: string[] | undefined
+  tagProjects?: tagProjectsInput | undefined
   /** VMs in these folders, at any depth */
   folderIds?: string[] | undefined
   excludedVmIds?: string[] | undefined
@@ -801,6 +806,7 @@ export type BackupJobUpdate = {
   vmIds?: string[] | undefined
   /** VMs with any of these tags */
   tags?: string[] | undefined
+  tagProjects?: tagProjectsInput | undefined
   /** VMs in these folders, at any depth */
   folderIds?: string[] | undefined
   excludedVmIds?: string[] | undefined
@@ -1658,6 +1664,8 @@ export type EffectiveAccess = {
     role: string
     /** null for the installation */
     scope: ResourceRef | null
+    /** names of the project and the folders that contain the scope */
+    scopePath: string[]
     /** null for the role of the user or token itself */
     grantId: string | null
     /** a group of the user, or the owner of a personal token */
@@ -2086,6 +2094,8 @@ export type Grant = {
     role: string
     /** null for the installation */
     scope: ResourceRef | null
+    /** names of the project and the folders that contain the scope */
+    scopePath: string[]
     /** for a grant on a VM: its holder has no grant on the project of that VM, or on a folder in it */
     isOutsider?: boolean | undefined
   }
@@ -4362,6 +4372,7 @@ export type NotificationChannel = {
     minSeverity: Severity
     /** only alerts of VMs with any of these tags; empty for all alerts */
     tags: string[]
+    tagProjects?: tagProjects | undefined
     sendResolved: boolean
     email: EmailSettings | null
     /** of a heartbeat */
@@ -4400,6 +4411,7 @@ export type NotificationChannelCreate = {
   minSeverity?: Severity | undefined
   /** only alerts of VMs with any of these tags; empty for all alerts */
   tags?: string[] | undefined
+  tagProjects?: tagProjectsInput | undefined
   sendResolved?: boolean | undefined
   email?: EmailSettings | null | undefined
   /** of a heartbeat */
@@ -4434,6 +4446,7 @@ export type NotificationChannelUpdate = {
   minSeverity?: Severity | undefined
   /** only alerts of VMs with any of these tags; empty for all alerts */
   tags?: string[] | undefined
+  tagProjects?: tagProjectsInput | undefined
   sendResolved?: boolean | undefined
   email?: EmailSettings | null | undefined
   /** of a heartbeat */
@@ -4732,6 +4745,7 @@ export type PlacementRuleConfig = {
   vmIds: string[]
   /** the rule also applies to VMs with any of these tags */
   tags: string[]
+  tagProjects?: tagProjects | undefined
   /** only for the type `hosts` */
   hostIds: string[]
   /** only for the type `hosts`: also allows all hosts of these zones */
@@ -4750,6 +4764,7 @@ export type PlacementRuleCreate = {
   vmIds?: string[] | undefined
   /** the rule also applies to VMs with any of these tags */
   tags?: string[] | undefined
+  tagProjects?: newTagProjects | undefined
   /** only for the type `hosts` */
   hostIds?: string[] | undefined
   /** only for the type `hosts`: also allows all hosts of these zones */
@@ -4783,6 +4798,7 @@ export type PlacementRuleUpdate = {
   vmIds?: string[] | undefined
   /** the rule also applies to VMs with any of these tags */
   tags?: string[] | undefined
+  tagProjects?: tagProjectsInput | undefined
   /** only for the type `hosts` */
   hostIds?: string[] | undefined
   /** only for the type `hosts`: also allows all hosts of these zones */
@@ -6187,6 +6203,20 @@ export type ScheduleList = {
   nextPage?: string | undefined
 }
 
+export type ScheduledRun = {
+  /** `shutdown` asks the guest; only `stop` forces a VM off */
+  action: 'start' | 'shutdown' | 'reboot' | 'stop' | 'snapshot'
+  at: string
+  /** absent for members of projects */
+  scheduleName?: string | undefined
+}
+
+export type ScheduledRunList = {
+  items: ScheduledRun[]
+  total: number
+  nextPage?: string | undefined
+}
+
 export type SecondFactor = {
   id: string
   type: 'totp' | 'passkey'
@@ -6616,6 +6646,7 @@ export type SilenceConfig = {
   hostIds: string[]
   vmIds: string[]
   tags: string[]
+  tagProjects?: tagProjects | undefined
   /** null for immediately */
   startsAt: string | null
   endsAt: string
@@ -6628,6 +6659,7 @@ export type SilenceCreate = {
   hostIds?: string[] | undefined
   vmIds?: string[] | undefined
   tags?: string[] | undefined
+  tagProjects?: tagProjectsInput | undefined
   /** null for immediately */
   startsAt?: string | null | undefined
   endsAt: string
@@ -6644,6 +6676,7 @@ export type SilenceUpdate = {
   hostIds?: string[] | undefined
   vmIds?: string[] | undefined
   tags?: string[] | undefined
+  tagProjects?: tagProjectsInput | undefined
   /** null for immediately */
   startsAt?: string | null | undefined
   endsAt?: string | undefined
@@ -8571,6 +8604,7 @@ export type VmScheduleConfig = {
   vmIds: string[]
   /** VMs with any of these tags */
   tags: string[]
+  tagProjects?: tagProjects | undefined
   /** VMs in these folders, at any depth */
   folderIds: string[]
   excludedVmIds: string[]
@@ -8588,6 +8622,7 @@ export type VmScheduleCreate = {
   vmIds?: string[] | undefined
   /** VMs with any of these tags */
   tags?: string[] | undefined
+  tagProjects?: newTagProjects | undefined
   /** VMs in these folders, at any depth */
   folderIds?: string[] | undefined
   excludedVmIds?: string[] | undefined
@@ -8606,6 +8641,7 @@ export type VmScheduleUpdate = {
   vmIds?: string[] | undefined
   /** VMs with any of these tags */
   tags?: string[] | undefined
+  tagProjects?: tagProjectsInput | undefined
   /** VMs in these folders, at any depth */
   folderIds?: string[] | undefined
   excludedVmIds?: string[] | undefined
@@ -9488,6 +9524,27 @@ export type ZoneFailurePreview = {
   vms: AffectedVm[]
 }
 
+/** the projects in which `tags` select VMs; by default only `default` */
+export type newTagProjects = {
+  /** `all-except` includes projects that are created later */
+  scope?: 'only' | 'all-except' | undefined
+  projectIds?: string[] | undefined
+}
+
+/** the projects in which `tags` select VMs; all when absent */
+export type tagProjects = {
+  /** `all-except` includes projects that are created later */
+  scope: 'only' | 'all-except'
+  projectIds: string[]
+}
+
+/** the projects in which `tags` select VMs; all when absent */
+export type tagProjectsInput = {
+  /** `all-except` includes projects that are created later */
+  scope?: 'only' | 'all-except' | undefined
+  projectIds?: string[] | undefined
+}
+
 /** By method, and by path below `/api/v1`. */
 export interface Operations {
   GET: {
@@ -9808,6 +9865,7 @@ export interface Operations {
           images?: string | undefined
           networks?: string | undefined
           tags?: string | undefined
+          projectId?: string | undefined
           placement?: 'spread' | 'pack' | undefined
         }
       }
@@ -11414,6 +11472,14 @@ export interface Operations {
         }
       }
       response: VmRelations
+    }
+    '/vms/{id}/scheduled-runs': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: ScheduledRunList
     }
     '/vms/{id}/screenshot': {
       request: {
