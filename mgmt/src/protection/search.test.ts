@@ -74,7 +74,7 @@ const NAMED: [RegExp, kinds: string[]][] = [
 const REFUSALS = Object.entries({
   backup: 'updateVm updateFolder transferVm',
   filter: 'updateVm transferVm cloneVm',
-  encryption: 'addVmDisk moveVmDisks moveVolume migrateVm cloneVm cloneVolume restoreBackup',
+  encryption: 'addVmDisk moveVmDisks moveVolume migrateVm cloneVm cloneVolume exportVolume restoreBackup',
   failover: 'updateVm addVmNic updateVmNic addVmDisk moveVmDisks moveVolume restoreBackup revertToVmSnapshot',
 }).flatMap(([kind, operations]) => operations.split(' ').map(id => `${id} ${kind}`))
 
@@ -273,6 +273,10 @@ test('no request takes anything away unasked, and each refusal can be accepted w
       if (changed.length > 0) faults.push(`${what}: its refusal has changed ${changed.join('; ')}`)
       const { ticket, losses } = error.details
       const kinds: string[] = losses.map(({ kind }: { kind: string }) => kind)
+      if (operation.parameters?.some(({ name }) => name === 'dryRun')) {
+        const dryRun = await send(method, path, { ...variant, query: [...variant.query, 'dryRun=true'] })
+        if (dryRun.error?.code !== 'would_lose') faults.push(`${what}: its dry run is not refused for its losses`)
+      }
       if (!IS_FULL && kinds.every(kind => refusals.has(`${operationId} ${kind}`))) return true
       for (const kind of kinds) refusals.add(`${operationId} ${kind}`)
       ;({ error, after } = await send(method, path, { ...variant, query: [...variant.query, `acceptLoss=${ticket}`] }))
@@ -311,5 +315,6 @@ test('no request takes anything away unasked, and each refusal can be accepted w
   expect.soft(faults, faults.join('\n')).toEqual([])
   expect.soft(ordered.map(each => each.operation.operationId).filter(id => !carriedOut.has(id))).toEqual([])
   // The search has reached each early call.
-  if (process.env.ONLY === undefined) expect(REFUSALS.filter(each => !refusals.has(each))).toEqual([])
+  const isSent = (refusal: string) => ordered.some(({ operation }) => refusal.startsWith(`${operation.operationId} `))
+  expect(REFUSALS.filter(each => isSent(each) && !refusals.has(each))).toEqual([])
 })
