@@ -75,9 +75,10 @@ async function merge({ client, options }: Session, { spec, path, query, body }: 
   return undefined
 }
 
-/** A host that leaves the cluster takes the task of its removal along. */
-async function hasLeft({ client }: Session, { spec }: Call, hostId: unknown): Promise<boolean> {
+/** A host that leaves the cluster takes the task of its removal along, and accepts the cluster's tokens no longer. */
+async function hasLeft({ client }: Session, { spec }: Call, hostId: unknown, error: unknown): Promise<boolean> {
   if (spec.id !== 'removeClusterMember') return false
+  if (!hasCode(error, 'not_found')) return hasCode(error, 'unauthenticated')
   return (await client.get<Cluster>('/cluster')).members.every(({ id }) => id !== hostId)
 }
 
@@ -91,7 +92,7 @@ async function change(session: Session, call: Call, subject: string): Promise<vo
   const { status, body: result } = await client.request<Values | undefined>(spec.method, path, request)
   if (status === 202 && typeof result?.taskId === 'string') {
     return session.finish({ ...result, taskId: result.taskId }).catch(async error => {
-      if (!hasCode(error, 'not_found') || !(await hasLeft(session, call, result.resourceId))) throw error
+      if (!(await hasLeft(session, call, result.resourceId, error))) throw error
       say(`${subject}: done`)
       if (options.json) session.show(result)
     })

@@ -15,6 +15,8 @@ onContainers('two hosts without high availability', { name: 'removed-host', tole
   const createPool = sharedPool(hosts)
   let alpha: Administrator
   let bravo: Administrator
+  let secret: string
+  const statusOfToken = async ({ api }: Administrator) => (await api.as(secret).call('GET', '/api/v1/vms')).status
   const second = () => hosts.machineOf(BRAVO)
 
   const obstacles = async (cluster: Administrator, host: Administrator) =>
@@ -52,12 +54,18 @@ onContainers('two hosts without high availability', { name: 'removed-host', tole
     const [sealed, behindNat, db] = [await alpha.vm('sealed'), await alpha.vm('behind-nat'), await alpha.vm('db')]
     const tpmOn = (host: Container) => host.sh(`sha256sum ${files.tpmState(sealed.id)}`)
     const { output } = await tpmOn(second())
+    secret = (await alpha.api.post<{ secret: string }>('/api/v1/tokens', { name: 'script', role: 'viewer' })).secret
+    await expect.poll(async () => statusOfToken(await administratorAt(second())), POLL).toBe(200)
     await second().off()
     await alpha.recoverVms('bravo', { vmIds: [sealed.id, behindNat.id], start: false })
     await expect.poll(() => tpmOn(hosts.first), POLL).toEqual({ code: 0, output })
     await alpha.untilVm('behind-nat', { hostName: HOST_NAME, problem: null })
     expect((await alpha.vm('behind-nat')).config.nics).toEqual([])
     await alpha.removeHost('bravo')
+    expect(await alpha.api.get('/api/v1/cluster/keys')).toMatchObject({
+      rotatedAt: expect.any(String),
+      removedHosts: [],
+    })
     await alpha.createVm('heir', HOST_NAME, { start: false, disks: [{ volumeId: db.config.disks[0]?.volumeId }] })
   })
 
@@ -68,6 +76,7 @@ onContainers('two hosts without high availability', { name: 'removed-host', tole
     for (const name of ['db', 'mail']) await bravo.alert(`${name} may be running in the former cluster`)
     await expect.poll(() => domainsOn(second(), 'all'), POLL).toEqual(['db', 'mail'])
     expect(await bravo.startsSince(since)).toEqual([])
+    expect([await statusOfToken(alpha), await statusOfToken(bravo)]).toEqual([200, 401])
     await expect(bravo.run(`vms/${(await bravo.vm('db')).id}/snapshots`, { name: 'no' })).rejects.toThrow(
       'former cluster',
     )

@@ -74,8 +74,10 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
     const gone = `/api/v1/cluster/members/${bravo?.id}/actions/declare-gone?acceptLoss=data`
     await taskDone(api, await api.post(gone, { confirmName: 'bravo', recoverVms: false }), BUSY_MS)
     expect((await hosts.list<Vm>('vms')).filter(({ state }) => state.hostName === 'bravo')).toEqual([])
+    await keys.expectNotLockedOutYet()
 
     await hosts.boot(CHARLIE)
+    await keys.untilRotated()
     await until('charlie is online', async () => (await hosts.statuses()).charlie === 'online', soon)
     expect(Object.keys(await hosts.statuses()).sort()).toEqual(['charlie', HOST_NAME])
     const tokens = async () => await hosts.list<{ name: string }>('tokens', await hosts.loggedIn(CHARLIE))
@@ -83,6 +85,6 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
   })
 
   it('the end of the outage is reported, and nothing twice', notifications.expectResolutionReported)
-  it('a key rotation locks out the removed host, and secrets still work', keys.expectLockedOut)
+  it('the key rotation has locked out the removed host, and secrets still work', keys.expectLockedOut)
   it('a changed row of the audit log is found, and raises an alert', timeline.expectChangedRowFound)
 })

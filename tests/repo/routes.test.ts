@@ -139,6 +139,8 @@ describe('without a login', () => {
   it('only the necessary routes are open', () => {
     expect(namesOf(routes.filter(({ options }) => options.config?.permission === 'public'))).toEqual([
       'GET /api/v1',
+      // For hosts that have a former key of the cluster.
+      'GET /api/v1/cluster/removal-notice',
       'GET /api/v1/openapi.json',
       'GET /api/v1/session/saml',
       'GET /api/v1/session/single-sign-on',

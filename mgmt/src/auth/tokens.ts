@@ -33,7 +33,7 @@ const Stored = z.strictObject({
 })
 type Stored = z.infer<typeof Stored>
 
-const tokenRecord = defineRecord({ key: 'tokens/', schema: Stored, scope: 'installation' })
+const tokenRecord = defineRecord({ key: 'tokens/', schema: Stored, scope: 'installation', staysInCluster: true })
 const collection = defineCollection({
   name: 'tokens',
   noun: 'token',

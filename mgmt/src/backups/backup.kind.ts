@@ -52,6 +52,7 @@ export const jobKind = defineKind({
   restore: 'preselected',
   config: BackupJobConfig,
   protects: 'backup',
+  staysInCluster: true,
   references: {
     backupTargetId: { to: 'backup-targets', ids: config => [config.backupTargetId] },
     copyBackupTargetId: { to: 'backup-targets', ids: config => [config.copyBackupTargetId] },
@@ -134,5 +135,12 @@ export type Attempt = z.infer<typeof Attempt>
 export const attemptsRecord = defineRecord({
   key: 'settings/backup-attempts-',
   schema: z.strictObject({ jobs: z.array(Attempt) }),
+  scope: { follows: 'vms' },
+})
+
+/** The backup that a VM still depends on during an instant restore. */
+export const backupBehindVmRecord = defineRecord({
+  key: 'settings/backup-behind-vm-',
+  schema: z.strictObject({ targetId: z.string(), backupId: z.string() }),
   scope: { follows: 'vms' },
 })

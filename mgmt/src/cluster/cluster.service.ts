@@ -20,6 +20,7 @@ import { type Member, memberStore } from './membership/member.store.ts'
 import { followMembers, type Members } from './membership/members.ts'
 import type { Peers } from './peers/index.ts'
 import type { PortLimit } from './port-limit.ts'
+import type { LockOut } from './trust/lock-out.ts'
 
 const TICK_MS = 2_000
 /** While the voters change. */
@@ -65,11 +66,12 @@ export interface ClusterPorts {
   /** The protections that end when this host leaves. */
   lossesOfLeaving(): Loss[]
   planRescue: RescuePort['planRescue']
+  lockOut?: LockOut
 }
 
 export function createClusterService(
   core: Core,
-  { local, levels, peers, gossip, limit, whyNeeded, sinceWhen, lossesOfLeaving, planRescue }: ClusterPorts,
+  { local, levels, peers, gossip, limit, whyNeeded, sinceWhen, lossesOfLeaving, planRescue, lockOut }: ClusterPorts,
 ): ClusterService {
   const { contactOf } = peers
   const workers = core.workers.group()
@@ -303,10 +305,11 @@ export function createClusterService(
         requestor,
       )(async task => {
         await rescue.run(task)
-        const { lostVms, kept } = await local.removeHost(hostId)
+        const { lostVms, kept } = await local.removeHost(hostId, await lockOut?.noting(hostId, name))
         const keeper = members?.get(core.hostId)?.isWitness ? 'another host' : 'this host'
         if (kept.length > 0) task.log(`Kept in shared pools, and now assigned to ${keeper}: ${kept.join(', ')}`)
         if (lostVms.length > 0) task.log(`These VMs were on it: ${lostVms.join(', ')}`)
+        await lockOut?.now(hostId, task)
       })
     },
 

@@ -40,7 +40,10 @@ import { createQuorumService } from './quorum/quorum.service.ts'
 import { roleRoutes } from './roles/role.routes.ts'
 import { encryptionUpkeep } from './trust/encryption-upkeep.ts'
 import { keyRoutes, memberKeyRoutes } from './trust/keys.routes.ts'
+import { createLockOut } from './trust/lock-out.ts'
+import { noticeWatch } from './trust/notice-watch.ts'
 import { ownKeys } from './trust/own-keys.ts'
+import { noticeFor, removalNotices } from './trust/removal-notice.ts'
 import { createRotationService, type RotationService } from './trust/rotation.service.ts'
 import { roundTripTo } from './zones/delay.ts'
 import { zoneRoutes } from './zones/zone.routes.ts'
@@ -61,6 +64,7 @@ export function clusterFeature(
       readonly joining: JoinService
       readonly peers: Peers
       readonly keys: RotationService
+      hostsToLockOut(): Promise<string[]>
       roundTripTo(hostId: string): Promise<number | undefined>
     }
 > {
@@ -95,7 +99,9 @@ export function clusterFeature(
     const own = { ...host().own, ...reported }
     return { name: hostName(), ...own, port, ports: config.cluster.ports, version, level: SUPPORTED_LEVEL }
   }
-  const local: LocalActions = localActions(context.local, self, () => service.reconnect(), core.workers)
+  const notices = removalNotices(context.local)
+  const local: LocalActions = localActions(context.local, self, () => service.reconnect(), core.workers, notices)
+  const lockOut = createLockOut(core, context.local, () => keys)
   const migrationPaths = (hostId: string) => ports.hostNetworks.pathsTo(hostId, 'migration')
   const lacksManagement = (hostId: string) => ports.hostNetworks.lacksManagement(hostId)
   const generation = () => context.local.current?.membership.generation
@@ -119,6 +125,7 @@ export function clusterFeature(
     whyNeeded: () => ports.storage.whyNeeded(),
     lossesOfLeaving: () => ports.protections.lossesOfLeaving(core.hostId),
     planRescue: (hostId, recovers) => ports.failover.planRescue(hostId, recovers),
+    lockOut,
     sinceWhen: () => host().createdAt,
   })
 
@@ -184,7 +191,7 @@ export function clusterFeature(
   })
   const guard = guardKeys(config.runDir, files)
   const own = ownKeys(context.local, { actions: local, hostKeyring: context.hostKeyring, peers, guard })
-  const keys = createRotationService(core, own, service, peers)
+  const keys: RotationService = createRotationService(core, own, service, peers)
   const balanced = balancing(context, ports, peers)
   return {
     service: {
@@ -192,6 +199,7 @@ export function clusterFeature(
       joining,
       peers,
       keys,
+      hostsToLockOut: lockOut.overdue,
       hostsAround,
       affinity,
       roundTripTo: id => roundTripTo(core.store, id),
@@ -201,7 +209,7 @@ export function clusterFeature(
       clusterRoutes(service, found, () => confirmOnAllHosts(core, levels, ports)),
       quorumRoutes(createQuorumService(core, { cluster: service, local, gossip })),
       roleRoutes(roles, service),
-      keyRoutes(keys),
+      keyRoutes(keys, query => noticeFor(context.local, query)),
       memberKeyRoutes(keys),
       joinRoutes(joining),
       pairingRoutes(joining),
@@ -240,6 +248,8 @@ export function clusterFeature(
       cluster: service,
       'hosts on the network': found,
       'load balancing': balanced.service,
+      'lock-out of removed hosts': lockOut,
+      'notice of removal': noticeWatch(core, context.local, notices, id => peers.contactOf(id).responds),
       'encryption of secrets': encryptionUpkeep(context.local, context.hostKeyring, core.workers),
     },
   }

@@ -85,7 +85,7 @@ test('without the majority, one host continues with the shared records, and the 
       recoverVms: false,
     },
   )
-  expect(gone.log.at(-1)?.message).toBe('These VMs were on it: on-alpha')
+  expect(gone.log.map(({ message }) => message)).toContain('These VMs were on it: on-alpha')
   await vi.waitFor(async () => expect(await vmsOf('bravo')).not.toContain('on-alpha'), SOON)
   await start('alpha', ports.alpha)
   await vi.waitFor(async () => expect((await get('alpha').cluster()).id).toBeNull(), SOON)

@@ -117,7 +117,7 @@ export interface MonitoringPort {
   slowCommits(): Promise<string | undefined>
   /** Why this host cannot apply the settings of resource pools. */
   resourcePoolProblem(): string | undefined
-  keys(): Promise<{ isRotationInterrupted: boolean; hasUnreadableSecrets: boolean }>
+  keys(): Promise<{ isRotationInterrupted: boolean; removedHosts: string[]; hasUnreadableSecrets: boolean }>
   sites(): Site[]
   alerts(): Alert[]
   backupProblems(): Promise<Problem[]>

@@ -80,6 +80,7 @@ export const monitoringPort = (
   resourcePoolProblem: () => features().resourcePools.service.problem(),
   keys: async () => ({
     isRotationInterrupted: await features().cluster.service.keys.isInterrupted(),
+    removedHosts: await features().cluster.service.hostsToLockOut(),
     hasUnreadableSecrets: (await features().secrets.service.list()).some(({ status }) => status === 'unreadable'),
   }),
   sites: () => features().sites.service.list(),

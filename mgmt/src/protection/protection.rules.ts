@@ -186,6 +186,7 @@ export function lossesOfLeaving(world: World, hostId: string): Loss[] {
     const [isLeaving, hasReplicaHere] = [vm.hostId === hostId, sourceIds.has(vm.id)]
     return lossesOfVm(vm, vm, had, {
       ...had,
+      backup: had.backup && !isLeaving,
       failover: had.failover && !isLeaving,
       replica: had.replica && isLeaving && hasReplicaHere,
     })

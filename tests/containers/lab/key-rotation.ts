@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { CLUSTER_PORTS } from '../../../mgmt/src/cluster/tcp-ports.ts'
+import type { ClusterKeys } from '../../../mgmt/src/cluster/trust/keys.schema.ts'
 import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import type { SecretInfo } from '../../../mgmt/src/secrets/secrets.schema.ts'
 import { SIGNING_SECRET, SMTP_LOGIN } from '../../../mgmt/src/testing/receivers.ts'
@@ -13,6 +14,7 @@ import type { ContainerHosts } from './container-hosts.ts'
 
 const STATE = '/var/lib/limiquantix'
 const KEPT = '/lab/shared/keys-of-bravo'
+const OF_MEMBER = `${KEPT}/member`
 
 async function rotate({ api }: ContainerHosts): Promise<void> {
   await taskDone(api, await api.post('/api/v1/cluster/actions/rotate-keys'), 2 * BUSY_MS)
@@ -33,6 +35,7 @@ export function keyChecks(hosts: ContainerHosts) {
     expect(code, output).toBe(0)
     return output
   }
+  let earlierKey: string | undefined
   const { api, store, storePeers } = CLUSTER_PORTS
   const accepting = (directory: string) =>
     Promise.all([api, store, storePeers].map(port => accepts(hosts.first, port, directory)))
@@ -58,18 +61,23 @@ export function keyChecks(hosts: ContainerHosts) {
       await expectEncrypted()
       await run(hosts.machineOf(BRAVO), `mkdir ${KEPT} && cp ${STATE}/cluster/*.pem ${KEPT}`)
     },
-    /** After bravo was removed while it was off. */
+    /** After bravo was removed while it was off. The rotation waits for charlie. */
+    async expectNotLockedOutYet(): Promise<void> {
+      expect(await hosts.api.get('/api/v1/cluster/keys')).toMatchObject({ removedHosts: [BRAVO.name] })
+      // With the key of the CA, a removed host could have issued the certificate of any member.
+      await run(hosts.first, `mkdir ${OF_MEMBER} && cp ${STATE}/cluster/*.pem ${OF_MEMBER}`)
+      expect(await accepting(KEPT)).toEqual([false, true, true])
+      expect(await accepting(OF_MEMBER)).toEqual([true, true, true])
+      earlierKey = await gossipKey(hosts.first)
+    },
+    /** After charlie has returned. */
+    async untilRotated(): Promise<void> {
+      const isRotated = async () => (await hosts.api.get<ClusterKeys>('/api/v1/cluster/keys')).removedHosts.length === 0
+      await until('the keys are rotated', isRotated, { deadlineMs: 2 * BUSY_MS })
+    },
     async expectLockedOut(): Promise<void> {
       const charlie = hosts.machineOf(CHARLIE)
-      // With the key of the CA, a removed host could have issued the certificate of any member.
-      const ofMember = `${KEPT}/member`
-      await run(charlie, `mkdir ${ofMember} && cp ${STATE}/cluster/*.pem ${ofMember}`)
-      expect(await accepting(KEPT)).toEqual([false, true, true])
-      expect(await accepting(ofMember)).toEqual([true, true, true])
-      const earlierKey = await gossipKey(hosts.first)
-
-      await rotate(hosts)
-      for (const directory of [KEPT, ofMember]) expect(await accepting(directory)).toEqual([false, false, false])
+      for (const directory of [KEPT, OF_MEMBER]) expect(await accepting(directory)).toEqual([false, false, false])
       expect(await accepting(`${STATE}/cluster`)).toEqual([true, true, true])
       const hasNewGossipKey = async () => {
         const [key, other] = await Promise.all([hosts.first, charlie].map(gossipKey))

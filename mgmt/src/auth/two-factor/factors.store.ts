@@ -41,6 +41,8 @@ export const factorsRecord = defineRecord({
   key: 'settings/second-factors-',
   schema: Factors,
   secrets: { 'totp.secret': 'totp-secret' },
+  // Without them, the passwords alone would open a host that has left.
+  staysInCluster: false,
   scope: 'installation',
 })
 const policyRecord = defineRecord({

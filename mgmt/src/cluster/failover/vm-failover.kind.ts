@@ -69,14 +69,14 @@ export const arrivalRecord = defineRecord({
   scope: 'cluster',
 })
 
-/** A VM that a failed host has to discard when it returns. The id is that of the VM, followed by that of the host. */
-export const leftoverRecord = defineRecord({
-  key: 'settings/failover-leftover-',
-  schema: z.strictObject({
-    vmId: Id,
-    hostId: Id,
-    /** Deleted snapshots whose saved states the host still has. */
-    snapshotIds: z.array(Id).optional(),
-  }),
-  scope: 'cluster',
+/** A VM that a failed host has to discard when it returns. */
+export const Leftover = z.strictObject({
+  vmId: Id,
+  hostId: Id,
+  /** Deleted snapshots whose saved states the host still has. */
+  snapshotIds: z.array(Id).optional(),
 })
+export type Leftover = z.infer<typeof Leftover>
+
+/** The id is that of the VM, followed by that of the host. */
+export const leftoverRecord = defineRecord({ key: 'settings/failover-leftover-', schema: Leftover, scope: 'cluster' })

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import { readShared, recordsIn } from '../../core/kinds/raw-records.ts'
 import type { RawRecord } from '../../core/kinds/scope.rules.ts'
+import type { Step } from '../../core/kinds/transaction.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
 import type { Workers } from '../../core/workers/workers.ts'
@@ -12,6 +13,7 @@ import type { JoinAdmission, JoinInventory } from '../join/join.schema.ts'
 import { keepOwnRecords, watchForOwnStore } from '../records/own-store.ts'
 import { inventoryOf } from '../records/shared-records.ts'
 import { readKeySet } from '../trust/key-set.ts'
+import type { RemovalNotices } from '../trust/removal-notice.ts'
 import { idleRounds } from '../voters/idle-rounds.ts'
 import { slowCommits } from '../voters/slow-commits.ts'
 import { voterSilence } from '../voters/voter.silence.ts'
@@ -50,9 +52,9 @@ export interface LocalActions {
   continueAlone(): Promise<void>
   /**
    * Removes a lost host with its records. This host gets its volumes and images in shared pools, or another one in
-   * place of a witness. Returns their names, and those of the lost VMs.
+   * place of a witness. Returns their names, and those of the lost VMs. `more` is committed with the end of its membership.
    */
-  removeHost(hostId: string): Promise<{ lostVms: string[]; kept: string[] }>
+  removeHost(hostId: string, more?: readonly Step[]): Promise<{ lostVms: string[]; kept: string[] }>
   clusterId(): string | undefined
   /** Whether this host continues alone because its membership file could not be read. */
   isCutOff(): boolean
@@ -89,11 +91,12 @@ export function localActions(
   self: () => Self,
   changed: () => Promise<void>,
   parent: Workers,
+  notices: RemovalNotices = { ask: async () => false, received: () => undefined },
 ): LocalActions {
   const { store, files, hostId, voter, log } = local
   const client = etcdClient({ ca: files.ca, cert: files.cert, key: files.key })
   const workers = parent.group()
-  const successors = successorSearch(local, client)
+  const successors = successorSearch(local, client, notices)
   const sampleCommits = slowCommits(() => client.metrics(ownEndpoint({ ...self(), id: hostId })))
   const silence = voterSilence(client, hostId)
   const rounds = idleRounds()
@@ -114,7 +117,8 @@ export function localActions(
     inTurn(async () => {
       const { current } = local
       if (current === undefined) return
-      const isRemoved = current.store.isRemoved()
+      const notice = notices.received()
+      const isRemoved = current.store.isRemoved() || notice !== undefined
       if (!isRemoved && !home.take()) return
       const isKept = isRemoved ? Promise.resolve(false) : keepOwnRecords(local, current.store)
       if (
@@ -125,7 +129,7 @@ export function localActions(
       )
         return
       log.warn('this host was declared gone, and continues alone')
-      await leaveCluster(local)
+      await leaveCluster(local, notice && { wasRemoved: true, ...notice })
       await changed()
     })
   const startVoter = (known: readonly Pick<Member, 'id' | 'addresses' | 'ports' | 'voter'>[], token: string) => {
@@ -179,6 +183,7 @@ export function localActions(
       }),
     async continueAlone() {
       // A host that was removed leaves instead.
+      await notices.ask(await memberStore(store).list())
       home.again()
       await keepOwn()
       await inTurn(async () => {
@@ -190,8 +195,8 @@ export function localActions(
         await changed()
       })
     },
-    async removeHost(id) {
-      const { removed, forwardedBy } = await removeGoneHost(store, id, hostId).finally(() => {
+    async removeHost(id, more) {
+      const { removed, forwardedBy } = await removeGoneHost(store, id, hostId, more).finally(() => {
         // This removal may be interrupted, and so may one that the lost host had begun.
         mayBeUnfinished = true
       })
@@ -211,9 +216,11 @@ export function localActions(
       // This host may have been removed while it was off.
       await keepOwn().catch(error => log.warn({ err: error }, 'own records cannot be copied to the local store'))
       // Before its former cluster can regain a quorum, with which other services would work on outdated records.
+      const isLockedOut = notices.ask(members)
       const hasFollowed = await inTurn(() => followAny(members)).catch(error =>
         log.warn({ err: error }, 'the cluster that others have continued cannot be followed yet'),
       )
+      if (await isLockedOut) await keepOwn()
       const { current } = local
       if (hasFollowed || current === undefined) return
       // A recreated copy contains no members. A member of etcd without data ends on its own.
@@ -228,7 +235,7 @@ export function localActions(
       }
       await changed()
     },
-    isRemoved: () => local.current?.store.isRemoved() === true,
+    isRemoved: () => local.current?.store.isRemoved() === true || notices.received() !== undefined,
     isSuperseded: successors.isSuperseded,
     successorId: async members => (await successors.amongAll(members))?.endpoint.hostId,
     keepOwnRecords: keepOwn,

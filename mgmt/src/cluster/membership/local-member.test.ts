@@ -148,7 +148,7 @@ test('a host that was interrupted while it continued a cluster finds it in its o
 
   const client = etcdClient(local.files)
   const members = await memberStore(local.store).list()
-  const found = await successorSearch(local, client).amongAll(members)
+  const found = await successorSearch(local, client, { ask: async () => false }).amongAll(members)
   client.close()
   if (found === undefined) throw new Error('it finds nothing')
   await followSuccessor(local, self.name, found)

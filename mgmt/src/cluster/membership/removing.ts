@@ -4,7 +4,7 @@ import { defineRecord } from '../../core/kinds/declarations.ts'
 import { deletesOf, putsOf, readShared, recordsIn } from '../../core/kinds/raw-records.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { pathOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
-import { transact } from '../../core/kinds/transaction.ts'
+import { type Step, transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
 import { memberRecord } from '../../model/members/member.kind.ts'
 import { commitInBatches } from '../records/batches.ts'
@@ -68,8 +68,14 @@ const finish = async (store: Store, hostId: string, newOwnerId: string): Promise
  * deleted before its records: if the host returns, it sees that it was removed, and does not delete its own copies of
  * them. After an interruption it is not listed any more, so `finishRemovals` does the rest.
  */
-export async function removeGoneHost(store: Store, hostId: string, newOwnerId: string): Promise<Removed> {
+export async function removeGoneHost(
+  store: Store,
+  hostId: string,
+  newOwnerId: string,
+  more: readonly Step[] = [],
+): Promise<Removed> {
   await transact(store, [
+    ...more,
     openRecords(store, removalRecord).putting(hostId, {}),
     openRecords(store, memberRecord).deleting(hostId),
   ])

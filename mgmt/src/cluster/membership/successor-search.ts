@@ -1,5 +1,6 @@
 import { findSuccessor } from '../../core/store/replicated/successor.ts'
 import type { Endpoint, EtcdClient } from '../../system/etcd/client.ts'
+import type { RemovalNotices } from '../trust/removal-notice.ts'
 import type { ClusterConditions } from '../voters/voters.ts'
 import type { LocalMember } from './local-member.ts'
 import { endpointsOf } from './member.addresses.ts'
@@ -15,7 +16,7 @@ export interface Successor {
  * Finds out whether quorum was forced without this host. Its own quorum proves nothing: it may be the only voter, or
  * have returned together with another one. It asks etcd, because the API refuses a host that was removed.
  */
-export function successorSearch(local: LocalMember, client: EtcdClient) {
+export function successorSearch(local: LocalMember, client: EtcdClient, notices: Pick<RemovalNotices, 'ask'>) {
   const { hostId } = local
   /** The members that have denied it since this host last gained quorum. */
   const denying = new Set<string>()
@@ -66,7 +67,11 @@ export function successorSearch(local: LocalMember, client: EtcdClient) {
     },
 
     /** Also true for a cluster that has lost its quorum, whose VMs keep running. Costs nothing in a healthy cluster. */
-    isSuperseded: async (members: readonly Member[]): Promise<boolean> =>
-      (await ask(endpointsAt(members.filter(({ id }) => id !== hostId && !denying.has(id))), false)) !== undefined,
+    async isSuperseded(members: readonly Member[]): Promise<boolean> {
+      const unsure = members.filter(({ id }) => id !== hostId && !denying.has(id))
+      // The etcd of a cluster that has locked this host out does not respond to it.
+      const [successor, isRemoved] = await Promise.all([ask(endpointsAt(unsure), false), notices.ask(unsure)])
+      return successor !== undefined || isRemoved
+    },
   }
 }

@@ -3,7 +3,7 @@ import { openRecords } from '../../core/kinds/record-store.ts'
 import { pathOf } from '../../core/kinds/scope.rules.ts'
 import type { Store } from '../../core/store/store.ts'
 import { disputedFileRecord } from '../../storage/disputed.kind.ts'
-import { disputedRecord, leftoverRecord, powerRecord } from '../failover/vm-failover.kind.ts'
+import { disputedRecord, type Leftover, leftoverRecord, powerRecord } from '../failover/vm-failover.kind.ts'
 import { leftInSharedPools } from './shared-volumes.ts'
 import { isVm, partsOf } from './vm-parts.rules.ts'
 
@@ -31,7 +31,16 @@ export async function endDisputes(hostStore: Store): Promise<void> {
 }
 
 /** A host that leaves still has to discard the VMs that were taken from it, which it may be running. */
-export async function keepLeftovers({ hostStore, hostId }: Own, lastCopy: Store): Promise<void> {
-  for (const { id, value } of await openRecords(lastCopy, leftoverRecord).listReadable())
-    if (value.hostId === hostId) await openRecords(hostStore, leftoverRecord).put(id, value)
+export async function keepLeftovers(
+  { hostStore, hostId }: Own,
+  lastCopy: Store,
+  later: readonly Leftover[] = [],
+): Promise<void> {
+  for (const each of [...(await leftoversOn(lastCopy, hostId)), ...later])
+    await openRecords(hostStore, leftoverRecord).put(`${each.vmId}-${each.hostId}`, each)
 }
+
+export const leftoversOn = async (store: Store, hostId: string): Promise<Leftover[]> =>
+  (await openRecords(store, leftoverRecord).listReadable()).flatMap(({ value }) =>
+    value.hostId === hostId ? value : [],
+  )

@@ -3,13 +3,21 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
 import { forwardedBy } from '../../core/http/forwarded.ts'
-import { ClusterKeys, KeyStep, MEMBER_KEYS_PATH, MemberKeyStatus } from './keys.schema.ts'
+import {
+  ClusterKeys,
+  KeyStep,
+  MEMBER_KEYS_PATH,
+  MemberKeyStatus,
+  NOTICE_PATH,
+  RemovalNotice,
+  RemovalNoticeQuery,
+} from './keys.schema.ts'
 import type { RotationService } from './rotation.service.ts'
 
 const description = 'Only for other hosts of the cluster.'
 
 export const keyRoutes =
-  (service: RotationService): Routes =>
+  (service: RotationService, noticeFor: (query: RemovalNoticeQuery) => Promise<RemovalNotice>): Routes =>
   api => {
     const { route, task } = operationsOf(api, 'cluster')
 
@@ -20,6 +28,16 @@ export const keyRoutes =
       permission: 'settings:read',
       sites: 'open',
       run: () => service.get(),
+    })
+
+    route(`GET ${NOTICE_PATH}`, {
+      operationId: 'getRemovalNotice',
+      summary: 'Used by other hosts: find out whether they were removed and locked out',
+      query: RemovalNoticeQuery,
+      response: RemovalNotice,
+      permission: 'public',
+      sites: 'closed',
+      run: ({ query }) => noticeFor(query),
     })
 
     task('POST /cluster/actions/rotate-keys', {

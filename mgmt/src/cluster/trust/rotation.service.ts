@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core, Requestor } from '../../core/api/ports.ts'
-import { openSingleton } from '../../core/kinds/record-store.ts'
+import { openRecords, openSingleton } from '../../core/kinds/record-store.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
@@ -12,6 +12,7 @@ import type { Cluster, ClusterMember } from '../cluster.schema.ts'
 import { gossipRecord } from '../gossip/gossip.store.ts'
 import { type ClusterKeys, type KeyStep, MEMBER_KEYS_PATH, MemberKeyStatus } from './keys.schema.ts'
 import type { OwnKeys } from './own-keys.ts'
+import { removedHostRecord } from './removed-host.kind.ts'
 
 const KIND = 'cluster.rotate-keys'
 const STATUS_MS = 10_000
@@ -47,6 +48,8 @@ export function createRotationService(core: Core, own: OwnKeys, cluster: Pick<Cl
   const anew: MemberPort = { ...peers, request: (id, each) => peers.request(id, { ...each, freshConnection: true }) }
   const path = `/api/v1${MEMBER_KEYS_PATH}`
   const stepPath = `${path}/actions/step`
+  const removed = openRecords(core.store, removedHostRecord)
+  const stillTrusted = async () => (await removed.listReadable()).filter(({ value }) => !value.isLockedOut)
 
   const ownStatus = async (): Promise<MemberKeyStatus> => {
     const task = core.tasks.holder(core.hostId)
@@ -68,6 +71,7 @@ export function createRotationService(core: Core, own: OwnKeys, cluster: Pick<Cl
       rotatedAt: times.sort().at(-1) ?? null,
       incomplete: statuses.some(({ incomplete }) => incomplete),
       taskId: statuses.find(({ taskId }) => taskId !== null)?.taskId ?? null,
+      removedHosts: (await stillTrusted()).map(({ value }) => value.name),
       obstacles: obstaclesIn(current),
     }
   }
@@ -89,6 +93,7 @@ export function createRotationService(core: Core, own: OwnKeys, cluster: Pick<Cl
 
   const rotateCluster = async (members: ClusterMember[], task: TaskContext) => {
     const authority = await own.createAuthority()
+    const lockedOut = await stillTrusted()
     let done = 0
     await untilReady(members, task.signal)
     for (const [step, doing] of STEPS) {
@@ -108,6 +113,7 @@ export function createRotationService(core: Core, own: OwnKeys, cluster: Pick<Cl
         if (step !== 'finish') await untilReady(members, task.signal)
       }
     }
+    for (const { id, value, revision } of lockedOut) await removed.put(id, { ...value, isLockedOut: true }, revision)
   }
 
   return {

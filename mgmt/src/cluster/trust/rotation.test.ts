@@ -102,7 +102,13 @@ test('a rotation from another host then replaces all earlier keys', LONG, async 
   await expectSecretsKept(alpha, bravo)
   expect((await keyIds(alpha)).filter(id => before.includes(id))).toEqual([])
   expect(readKeySet(filesOf(alpha)).trusted).toEqual([readKeySet(filesOf(bravo)).active])
-  expect(await status()).toEqual({ incomplete: false, rotatedAt: expect.any(String), taskId: null, obstacles: [] })
+  expect(await status()).toEqual({
+    incomplete: false,
+    rotatedAt: expect.any(String),
+    taskId: null,
+    removedHosts: [],
+    obstacles: [],
+  })
 })
 
 test('a host leaves with its secrets, and joins again with the new keys', LONG, async () => {

@@ -61,6 +61,8 @@ export interface RecordType<V = unknown> {
   /** Only one host writes each record, so a write need not have seen the previous one in that host's copy of the store. */
   readonly hasOneWriter?: boolean
   readonly secrets?: SecretFields
+  /** A leaving host takes no copy, despite the scope. By default that applies to what has `secrets`. */
+  readonly staysInCluster?: boolean
 }
 
 export const defineRecord = <V>(type: RecordType<V>): RecordType<V> => register(type)
@@ -163,6 +165,7 @@ export interface KindOptions<C, S extends Scope>
   /** For formats that were released earlier: the fields of the config are stored beside the name. */
   readonly flat?: boolean
   readonly secrets?: SecretFields
+  readonly staysInCluster?: RecordType['staysInCluster']
 }
 
 /** A kind of resource. Kinds with the same name form one collection with one namespace, described by the first. */

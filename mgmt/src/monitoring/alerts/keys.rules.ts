@@ -1,8 +1,9 @@
+import type { MonitoringPort } from '../monitoring.port.ts'
 import type { Problem } from './problems.rules.ts'
 
 export function keyProblems(
   { id, name }: { id: string; name: string },
-  { isRotationInterrupted, hasUnreadableSecrets }: { isRotationInterrupted: boolean; hasUnreadableSecrets: boolean },
+  { isRotationInterrupted, removedHosts, hasUnreadableSecrets }: Awaited<ReturnType<MonitoringPort['keys']>>,
 ): Problem[] {
   const common = {
     kind: 'service',
@@ -24,5 +25,20 @@ export function keyProblems(
     title: `${name} cannot decrypt some secrets`,
     message: 'Their key is missing or damaged. Replace the secrets that are listed as unreadable.',
   }
-  return [...(isRotationInterrupted ? [interrupted] : []), ...(hasUnreadableSecrets ? [unreadable] : [])]
+  const notLockedOut = removedHosts.map(
+    (removed): Problem => ({
+      ...common,
+      subject: `${id} lock-out of ${removed}`,
+      severity: 'warning',
+      title: `The removed host ${removed} still has valid keys`,
+      message:
+        'It can read and change the cluster until the keys are rotated. That happens automatically when all hosts are online, run the same version, and migrate no VM.',
+      raiseAfter: 300,
+    }),
+  )
+  return [
+    ...notLockedOut,
+    ...(isRotationInterrupted ? [interrupted] : []),
+    ...(hasUnreadableSecrets ? [unreadable] : []),
+  ]
 }

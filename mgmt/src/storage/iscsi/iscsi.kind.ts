@@ -42,6 +42,7 @@ export const sharedPasswordRecord = defineRecord({
   key: 'settings/iscsi-secret-',
   schema: Password,
   secrets: PASSWORDS,
+  staysInCluster: false,
   scope: 'installation',
 })
 

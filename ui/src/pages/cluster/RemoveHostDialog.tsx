@@ -16,7 +16,7 @@ import { MoveToHost } from '../vms/move/MoveToHost.tsx'
 import { RecoverVmsDialog } from './RecoverVmsDialog.tsx'
 
 const LOST =
-  'The host is not responding. Remove it only if it is permanently lost, and powered off. If it comes back, you must add it again.'
+  'The host is not responding. Remove it only if it is permanently lost, and powered off. The keys of the cluster are then rotated. If it comes back, you must add it again.'
 
 type Props = { cluster: Cluster; member: ClusterMember; onClose: () => void }
 
@@ -98,7 +98,11 @@ export function RemoveHostDialog({ cluster, member, onClose }: Props) {
       role="alertdialog"
       onClose={onClose}
       title={isLost ? `Force removal of ${name}?` : `Remove ${name} from the cluster?`}
-      description={isLost ? LOST : 'The host leaves the cluster and becomes a standalone host.'}
+      description={
+        isLost
+          ? LOST
+          : 'The host leaves the cluster and becomes a standalone host, without its API tokens, backup jobs and targets, and other secrets.'
+      }
       check={all.error ? all : isLost ? recovery : preview}
       plan={all.data && preview.data && (!isLost || recovery.data) ? plan : undefined}
       typeName={name}

@@ -1,9 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { z } from 'zod'
+import { backupBehindVmRecord } from '../../../backups/backup.kind.ts'
 import type { VmRestore } from '../../../backups/catalog/restore.schema.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Requestor } from '../../../core/api/ports.ts'
-import { defineRecord } from '../../../core/kinds/declarations.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import { assertOwn } from '../../../core/store/own.ts'
 import { forEachDisk } from '../../../core/tasks/for-each-disk.ts'
@@ -24,13 +23,7 @@ import { createVolumes } from './volumes.ts'
 const RETRY_MS = 10_000
 const STARTING = 'Starting the VM from the backup'
 
-/** The backup that a VM still depends on. */
-const linkRecord = defineRecord({
-  key: 'settings/backup-behind-vm-',
-  schema: z.strictObject({ targetId: z.string(), backupId: z.string() }),
-  scope: { follows: 'vms' },
-})
-export const linksOf = ({ core }: BackupContext) => openRecords(core.store, linkRecord)
+export const linksOf = ({ core }: BackupContext) => openRecords(core.store, backupBehindVmRecord)
 
 /** Copies their exports into the disks of a VM. A repeated call continues. */
 export async function pullDisks(context: BackupContext, vm: StoredVm, task: TaskContext): Promise<void> {

@@ -40,7 +40,7 @@ export function KeysCard() {
   const shownId = query.data?.taskId ?? startedId
   return (
     <QueryState query={query} what="the keys">
-      {({ rotatedAt, incomplete, taskId, obstacles }) => (
+      {({ rotatedAt, incomplete, taskId, removedHosts, obstacles }) => (
         <Card
           title="Keys"
           actions={
@@ -55,8 +55,8 @@ export function KeysCard() {
         >
           <div className="flex flex-col gap-3">
             <p>
-              These keys encrypt the secrets and authenticate the hosts of a cluster. Rotate them to lock out removed
-              hosts. The secrets themselves stay the same: see{' '}
+              These keys encrypt the secrets and authenticate the hosts of a cluster. The forced removal of a host
+              rotates them. The secrets themselves stay the same: see{' '}
               <TextLink className="underline" href={paths.help('secrets', 'what-rotation-does-not-cover')}>
                 what rotation does not cover
               </TextLink>
@@ -67,6 +67,11 @@ export function KeysCard() {
             {incomplete && !taskId && (
               <Notice tone="warn" title="The last rotation is incomplete">
                 Removed hosts may not be locked out, and no host can join. Rotate the keys again.
+              </Notice>
+            )}
+            {removedHosts.length > 0 && !taskId && (
+              <Notice tone="warn" title={`Not locked out yet: ${removedHosts.join(', ')}`}>
+                The keys are rotated automatically as soon as that is possible.
               </Notice>
             )}
             {obstacles.length > 0 && !taskId && (
