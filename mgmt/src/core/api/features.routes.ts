@@ -39,6 +39,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'forced-rolling-restart': 5,
   'pool-holds': 5,
   'tag-projects': 5,
+  'automatic-lock-out': 5,
 }
 
 const ApiInfo = z
