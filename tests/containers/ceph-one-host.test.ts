@@ -20,10 +20,18 @@ onContainers('a pool on one disk', options, hosts => {
   it('has its working disk replaced', LONG, async () => {
     site.poolId = await site.run(hosts.first, '/pools', { name: 'single', source: { type: 'ceph', disks: ['sdb'] } })
     await site.fill(hosts.first, 'kept')
-    await site.act(hosts.first, 'add-disks', { disks: ['sdc'] })
+    await site.act(hosts.first, 'add-disks', { disks: ['sdc'], allowMixedDisks: true })
     await site.act(hosts.first, 'remove-disk', { disk: 0 })
     expect((await site.whole(1)).disks).toMatchObject([{ number: 1 }])
     expect(await site.texts(hosts.first)).toBe('kept')
+  })
+
+  it('serves only clients that encrypt their traffic, although its disks are not encrypted', LONG, async () => {
+    const list = (mode: string) =>
+      sh(
+        `timeout 20 rados --ms-client-mode=${mode} -p $(ceph osd pool ls | grep limiquantix) ls >/dev/null 2>&1; echo $?`,
+      )
+    expect([await list('secure'), await list('crc')].map(text => text.endsWith('0'))).toEqual([true, false])
   })
 
   it('is removed while it is offline, and used again as an existing one', LONG, async () => {

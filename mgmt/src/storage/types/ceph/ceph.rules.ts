@@ -99,6 +99,7 @@ const AUTHENTICATION = {
   'auth service required': 'cephx',
   'auth client required': 'cephx',
 }
+/** Clients and daemons with Ceph's defaults agree to it, so a host can also join a pool of an earlier version. */
 const ONLY_ENCRYPTED = Object.fromEntries(
   ['', 'mon '].flatMap(of => ['cluster', 'service', 'client'].map(role => [`ms ${of}${role} mode`, 'secure'])),
 )
@@ -126,7 +127,7 @@ export const hostSettings = (host: HostSettings): string => {
       ...AUTHENTICATION,
       ...QUIET,
       ...bindingTo(address, host.subnet),
-      ...(host.isEncrypted && ONLY_ENCRYPTED),
+      ...ONLY_ENCRYPTED,
       'osd pool default size': copies,
       'osd pool default min size': minCopies(copies),
       // The failure domain of the initial rule of a new cluster: 0 are disks, 1 hosts.
