@@ -1449,6 +1449,8 @@ export type ClusterKeys = {
   incomplete: boolean
   /** of the rotation in progress */
   taskId: string | null
+  /** names of removed hosts whose keys are still valid */
+  removedHosts: string[]
   /** why the keys cannot be rotated now */
   obstacles: string[]
 }
@@ -5572,6 +5574,13 @@ export type ReleaseDisk = {
 export type ReleaseVolumeGroup = {
   /** the name of the group, as confirmation: if the other host still uses it, all of its volumes will be lost */
   confirm: string
+}
+
+export type RemovalNotice = {
+  notice: {
+    content: string
+    signature: string
+  } | null
 }
 
 export type RenewRecoveryKey = {
@@ -9889,6 +9898,15 @@ export interface Operations {
       }
       response: PlacementRule
       etag: true
+    }
+    '/cluster/removal-notice': {
+      request: {
+        query: {
+          host: string
+          proof: string
+        }
+      }
+      response: RemovalNotice
     }
     '/cluster/rolling-restart': {
       request: unknown
