@@ -100,6 +100,19 @@ it('puts the secret of a token into the state only if it is told to', async () =
   expect((await token.plan({ ...config, role: 'operator' })).errors.join()).toContain('secret_file is required')
 })
 
+it('plans no change for the projects that a new schedule gets, and takes others by name', async () => {
+  const config = { name: 'nightly', action: 'stop', tags: ['lab'], schedule: { every: 'day' } }
+  const schedule = await created('schedule', config)
+  expect((await schedule.plan(config)).action).toBe('none')
+  const shop = await created('project', { name: 'shop' })
+  const inShop = { ...config, tag_projects: { project_ids: ['shop'] } }
+  await (await schedule.plan(inShop)).apply()
+  expect(await api.get('/api/v1/schedules/nightly')).toMatchObject({
+    config: { tagProjects: { projectIds: [shop.state?.id] } },
+  })
+  expect((await schedule.plan(inShop)).action).toBe('none')
+})
+
 it('returns to the default memory limit when the argument is removed, and not to none', async () => {
   const settings = await created('memory_settings', { limit_percent: 150 })
   await (await settings.plan({})).apply()
