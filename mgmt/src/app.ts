@@ -7,7 +7,7 @@ import type { Api, Routes } from './core/api/http.ts'
 import { eventRoutes } from './core/events/index.ts'
 import { auditRequests } from './core/http/audit-hook.ts'
 import { authenticateRequests } from './core/http/authentication.ts'
-import { limitCallers, limitTasks } from './core/http/caller-limits.ts'
+import { enforceRetryAfter, limitCallers, limitTasks, noteRefusals } from './core/http/caller-limits.ts'
 import { connectionOf, recordConnectionTimes } from './core/http/connections.ts'
 import { checkDryRuns } from './core/http/dry-run.ts'
 import { acceptEmptyBodies } from './core/http/empty-bodies.ts'
@@ -77,6 +77,8 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
     setupDone: deps.auth.setupDone,
     allowedOrigins: config.allowedOrigins,
   })
+  noteRefusals(app, deps.refusals)
+  enforceRetryAfter(app)
   // Injected requests have no connection.
   if (tls !== undefined) limitCallers(app)
   checkDryRuns(app)
@@ -95,7 +97,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   peers.forward(app, { holdings, withoutHost, own })
   peers.serve({ ready: () => app.ready(), routing: (request, response) => app.routing(request, response), upgrades })
   deps.access.checks.afterForwarding(app)
-  limitTasks(app, core.tasks.mayStart)
+  limitTasks(app, core.tasks.mayStart, deps.admitTask)
   registerIdempotency(app, deps.hostDb)
 
   let pair = tls

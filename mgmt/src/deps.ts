@@ -36,7 +36,10 @@ import { openMetricsArchive } from './core/metrics/archive.ts'
 import { parsers } from './core/parsers/index.ts'
 import { encryptedStore } from './core/secrets/encrypted-store.ts'
 import { openHostKeyring } from './core/secrets/host-keyring.ts'
+import { createRefusals, type Refusals } from './core/shares/refusals.ts'
 import { asOwnGroup, type ConsumerNamed } from './core/shares/share.rules.ts'
+import type { Writer } from './core/shares/writes.rules.ts'
+import { shareWrites } from './core/shares/writes.ts'
 import { openRetentionClock } from './core/state/clock.ts'
 import { repairStateFiles } from './core/state/files.ts'
 import { checkSpace } from './core/state/space.ts'
@@ -53,6 +56,7 @@ import type { CertificateStore, Challenges } from './host/certificate/index.ts'
 import { createHealth, type Health } from './host/health/index.ts'
 import { createLinuxHostDriver } from './host/overview/index.ts'
 import { createSimulation } from './sim.ts'
+import { spaceOf } from './system/files/files.ts'
 import type { RequestDetails } from './timeline/index.ts'
 import { reachFloor } from './upgrade/index.ts'
 
@@ -81,6 +85,9 @@ export interface Deps {
   /** What plain HTTP serves to an ACME server. */
   challenges: Challenges
   health: Health
+  refusals: Refusals
+  /** Throws when the store has no room for a task of this caller. */
+  admitTask(writer: Writer): Promise<void>
   /** The code on the console; undefined when the setup is done. */
   setupCode(): string | undefined
   /** Name of the host that this service runs on. */
@@ -96,7 +103,15 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
   repairStateFiles(config.stateDir, log)
   const hostKeyring = await openHostKeyring(join(config.stateDir, 'secrets.key'))
   const hostStore = encryptedStore(openSqliteStore(join(config.stateDir, 'state.db')), hostKeyring)
-  const store = exchangeableStore(hostStore)
+  const closing = new AbortController()
+  const refusals = createRefusals()
+  const { store, admitTask } = shareWrites(exchangeableStore(hostStore), {
+    fullness: (): number => local.current?.store.fullness() ?? 0,
+    space: () => spaceOf(config.stateDir),
+    refusals,
+    signal: closing.signal,
+    log,
+  })
   const events = createEventHub()
   const workers = createWorkers(events, log)
   const sim = config.mode === 'sim' ? createSimulation(config, version, store) : undefined
@@ -106,7 +121,6 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
   if (self === undefined) throw new Error('the host driver knows no host')
   const local = await openLocalMember({ ...voterOf(config), hostId: self.id, store, hostStore, log })
   const owns = ({ hostId }: { hostId: string }) => hosts.some(host => host.id === hostId)
-  const closing = new AbortController()
   /** The name that was set is known once the features exist. */
   let givenName = (): string => ''
   const hostName = (): string => givenName() || self.name || hostname()
@@ -189,6 +203,7 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
     roles,
     setup,
     consumerNamed,
+    reachedLimits: refusals.reached,
     accessRestorers: () => ({ restorers: [userRestorer(users), ...access.restorers], systemSettings }),
     accounts: () => ({ isAllowed: access.isAllowed, confirm: confirmingCaller(auth), audit: audit.record }),
     samlStatus: () => samlStatus(),
@@ -279,6 +294,8 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
     certificate: features.certificate.store,
     challenges: features.certificate.challenges,
     health,
+    refusals,
+    admitTask,
     setupCode: setup.code,
     hostName,
     async start() {

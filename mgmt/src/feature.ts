@@ -88,6 +88,7 @@ export interface FeatureContext {
   samlStatus: MonitoringPort['saml']
   /** Whose share of a limit the tasks and audit records of a requestor use. */
   readonly consumerNamed: ConsumerNamed
+  reachedLimits: MonitoringPort['reachedLimits']
   /** The result of all health checks. */
   health(): Promise<HealthReport>
 }

@@ -7,6 +7,7 @@ import type { PoolFencing } from '../cluster/failover/storage/storage-fencing.sc
 import type { FailoverCapacity } from '../cluster/placement/failover-capacity.schema.ts'
 import type { Metrics } from '../core/api/common.schema.ts'
 import type { VM_SERIES } from '../core/metrics/series.rules.ts'
+import type { ReachedLimit } from '../core/shares/refusals.ts'
 import type { DamagedFile } from '../core/state/files.rules.ts'
 import type { Shortage } from '../core/state/space.rules.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
@@ -115,6 +116,10 @@ export interface MonitoringPort {
   cluster(): Promise<Cluster>
   /** A sentence while the system disk of this host delays the commits of the cluster. */
   slowCommits(): Promise<string | undefined>
+  /** How much of its quota the database of the cluster takes, from 0 to 1. */
+  databaseFullness(): number
+  /** The shared limits of this host at which users keep being refused. */
+  reachedLimits(): ReachedLimit[]
   /** Why this host cannot apply the settings of resource pools. */
   resourcePoolProblem(): string | undefined
   keys(): Promise<{ isRotationInterrupted: boolean; removedHosts: string[]; hasUnreadableSecrets: boolean }>

@@ -14,7 +14,7 @@ const RECENT = 200
 /** What alerts and monitoring systems read of the features, in one place. */
 export const monitoringPort = (
   features: () => Features,
-  { core: { tasks, store, clock }, config, samlStatus }: FeatureContext,
+  { core: { tasks, store, clock }, config, samlStatus, local, reachedLimits }: FeatureContext,
 ): MonitoringPort => ({
   saml: samlStatus,
   damagedFiles: () => damagedFiles(config.stateDir),
@@ -77,6 +77,8 @@ export const monitoringPort = (
   certificate: () => features().certificate.service.describe(),
   cluster: async () => await features().cluster.service.get(),
   slowCommits: async () => await features().cluster.service.slowCommits(),
+  databaseFullness: () => local.current?.store.fullness() ?? 0,
+  reachedLimits,
   resourcePoolProblem: () => features().resourcePools.service.problem(),
   keys: async () => ({
     isRotationInterrupted: await features().cluster.service.keys.isInterrupted(),

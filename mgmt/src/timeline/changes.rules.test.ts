@@ -21,6 +21,13 @@ it('takes the values of a pending change from the request, but only of fields th
   expect(changes({ rules: [], chap: null }, body, {}, ['port'])).toEqual(['rules.1.port null 22', 'chap.secret hidden'])
 })
 
+it('keeps 30 ordinary changes, but not 30 of the longest', () => {
+  const all = (text: string) => Object.fromEntries(Array.from({ length: 40 }, (_, index) => [`field${index}`, text]))
+  const between = (from: string, to: string) => changes(all(from), all(to), all(to))
+  expect(between('a description', 'another one')).toHaveLength(30)
+  expect(between('€'.repeat(200), '£'.repeat(200))).toHaveLength(3)
+})
+
 it('hides a secret that the API returns', () => {
   const [before, after] = [{ cloudInit: { userData: 'a' } }, { cloudInit: { userData: 'b' } }]
   expect(changes(before, after, after)).toEqual(['cloudInit.userData hidden'])

@@ -1,6 +1,8 @@
 import type { FieldChange } from './timeline.schema.ts'
 
 const MAX_CHANGES = 30
+/** For all changes of a record: the timeline is limited by count, and shares its disk with the cluster database. */
+const MAX_BYTES = 4096
 const MAX_TEXT = 200
 const MAX_DEPTH = 6
 
@@ -80,5 +82,9 @@ export function changesOf({ before, body, after, isReadable, names }: Comparison
     }
     return from === to ? [] : [{ field, from: from && recordable(from), to: to && recordable(to), hidden: false }]
   })
-  return changes.slice(0, MAX_CHANGES)
+  let bytes = 0
+  return changes.slice(0, MAX_CHANGES).filter(change => {
+    bytes += new TextEncoder().encode(JSON.stringify(change)).length
+    return bytes <= MAX_BYTES
+  })
 }

@@ -1,9 +1,9 @@
 import { z } from 'zod'
 import { consumerOf } from '../api/access.ts'
-import { ApiError } from '../api/errors.ts'
 import type { Routes } from '../api/http.ts'
 import { operationsOf } from '../api/operations.ts'
 import { forwardedBy } from '../http/forwarded.ts'
+import { ShareError } from '../shares/share.rules.ts'
 import { createShares } from '../shares/shares.ts'
 import { ApiEvent } from './event.schema.ts'
 import { eventStream } from './event-stream.ts'
@@ -60,7 +60,11 @@ export const eventRoutes =
         const own = [...open.values()].filter(each => each === caller).length
         const releaseShare = own < maxPerCaller ? shares.take(consumerOf(request)) : undefined
         if (releaseShare === undefined) {
-          throw new ApiError('unavailable', 'Too many event streams are open. Close some, then try again.')
+          throw new ShareError(
+            'event streams',
+            'unavailable',
+            'Too many event streams are open. Close some, then try again.',
+          )
         }
         const lastId = headers['last-event-id']
         // Members report changes on themselves to each other, and have to detect a lost connection soon.

@@ -1,8 +1,10 @@
-import type { FastifyInstance, FastifyRequest, preHandlerHookHandler } from 'fastify'
+import type { FastifyInstance, FastifyRequest, preHandlerAsyncHookHandler } from 'fastify'
 import { consumerOf } from '../api/access.ts'
-import { ApiError } from '../api/errors.ts'
-import type { Consumer } from '../shares/share.rules.ts'
+import { currentScope } from '../loss/check-loss.ts'
+import type { Refusals } from '../shares/refusals.ts'
+import { type Consumer, ShareError } from '../shares/share.rules.ts'
 import { createShares, type Release } from '../shares/shares.ts'
+import { LARGE_CHANGES, type Writer } from '../shares/writes.rules.ts'
 import { connectionOf } from './connections.ts'
 import { forwardedBy } from './forwarded.ts'
 
@@ -13,7 +15,45 @@ import { forwardedBy } from './forwarded.ts'
 export const CONNECTIONS = { total: 704, reserve: 0, perProject: 208, perUser: 144 }
 export const REQUESTS = { total: 704, reserve: 0, perProject: 192, perUser: 128 }
 
-const tooMany = (message: string) => new ApiError('rate_limited', message, { details: { retryAfterSeconds: 1 } })
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** For an error that is not sent as a response, such as that of a WebSocket. */
+    noteRefusal?(error: unknown): void
+  }
+}
+
+/** Counts the requests that are refused at a shared limit, for the alert. */
+export function noteRefusals(app: FastifyInstance, refusals: Refusals): void {
+  app.decorateRequest('noteRefusal', function (this: FastifyRequest, error: unknown) {
+    refusals.note(error, this.principal?.name ?? '')
+  })
+  app.addHook('onError', (request, _reply, error, done) => {
+    request.noteRefusal?.(error)
+    done()
+  })
+}
+
+/**
+ * A change is only known to be large once it has been validated and prepared, which takes a noticeable time. So the same
+ * operation of that caller is refused at once until its `Retry-After` has passed.
+ */
+export function enforceRetryAfter(app: FastifyInstance): void {
+  const refused = new Map<string, ShareError>()
+  const keyOf = ({ principal, method, routeOptions }: FastifyRequest) =>
+    `${principal?.id} ${method} ${routeOptions.url}`
+  app.addHook('onRequest', (request, _reply, done) => done(refused.size > 0 ? refused.get(keyOf(request)) : undefined))
+  app.addHook('onError', (request, _reply, error: unknown, done) => {
+    if (!(error instanceof ShareError) || error.limit !== LARGE_CHANGES.limit || refused.has(keyOf(request)))
+      return done()
+    const key = keyOf(request)
+    refused.set(key, error)
+    setTimeout(() => refused.delete(key), LARGE_CHANGES.retryAfterSeconds * 1000).unref()
+    done()
+  })
+}
+
+const tooMany = (limit: string, message: string) =>
+  new ShareError(limit, 'rate_limited', message, { details: { retryAfterSeconds: 1 } })
 
 /** Limits the connections and the requests in progress of each user and project. It follows authentication. */
 export function limitCallers(app: FastifyInstance): void {
@@ -43,7 +83,7 @@ export function limitCallers(app: FastifyInstance): void {
     if (!consumer.isAdministrator) {
       const release = requests.take(consumer)
       if (release === undefined)
-        return done(tooMany('Too many of your requests are in progress. Send fewer at a time.'))
+        return done(tooMany('requests in progress', 'Too many of your requests are in progress. Send fewer at a time.'))
       const exchange = request.headers.upgrade === undefined ? reply.raw : request.raw.socket
       exchange.once('close', release)
     }
@@ -60,14 +100,21 @@ export function limitCallers(app: FastifyInstance): void {
   })
 }
 
-/** Refuses a request for a task while too many tasks of its caller run. Tasks that other tasks start are never refused. */
-export function limitTasks(app: FastifyInstance, mayStart: (consumer: Consumer) => boolean): void {
-  const check: preHandlerHookHandler = (request, _reply, done) => {
+/**
+ * Refuses a request for a task while too many tasks of its caller run, or `admit` throws. Tasks that other tasks start are
+ * never refused.
+ */
+export function limitTasks(
+  app: FastifyInstance,
+  mayStart: (consumer: Consumer) => boolean,
+  admit: (writer: Writer) => Promise<void>,
+): void {
+  const check: preHandlerAsyncHookHandler = async request => {
+    const { writer } = currentScope() ?? {}
+    if (writer !== undefined) await admit(writer)
     const consumer = consumerOf(request)
-    const isAllowed = consumer.isAdministrator || mayStart(consumer)
-    done(
-      isAllowed ? undefined : tooMany('Too many of your tasks are running. Wait for some to finish, or cancel them.'),
-    )
+    if (consumer.isAdministrator || mayStart(consumer)) return
+    throw tooMany('running tasks', 'Too many of your tasks are running. Wait for some to finish, or cancel them.')
   }
   app.addHook('onRoute', route => {
     const startsTask = Object.hasOwn(route.schema?.response ?? {}, 202) && route.schema?.operationId !== 'cancelTask'

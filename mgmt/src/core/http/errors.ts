@@ -3,6 +3,7 @@ import { hasZodFastifySchemaValidationErrors } from '@fastify/type-provider-zod'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { ErrorBody } from '../api/error-body.ts'
 import { ApiError, type ErrorCode } from '../api/errors.ts'
+import { ShareError } from '../shares/share.rules.ts'
 import { diskFullError } from '../state/space.rules.ts'
 
 /** Codes for client errors from fastify and its plugins, by status. */
@@ -63,7 +64,9 @@ const INTERNAL = new ApiError('internal', 'Internal error. For details, search t
 export function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply): FastifyReply {
   const known = clientError(error)
   if (known === undefined) request.log.error({ err: error, reqId: request.id }, 'request failed')
-  else if (known.status >= 500) request.log.warn({ err: known, reqId: request.id }, 'request could not be served')
+  // A loop at a shared limit must not displace the warnings of the host.
+  else if (known.status >= 500 && !(known instanceof ShareError))
+    request.log.warn({ err: known, reqId: request.id }, 'request could not be served')
   const answer = known === undefined ? INTERNAL : (request.access?.shownError(known) ?? known)
   const retryAfter = answer.details?.retryAfterSeconds
   if (typeof retryAfter === 'number') reply.header('retry-after', String(retryAfter))

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { ApiError } from '../api/errors.ts'
+import type { Writer } from '../shares/writes.rules.ts'
 import type { Acceptance } from './acceptance.ts'
 import type { Change, Judge } from './judge.ts'
 import type { Loss, LossKind } from './loss.schema.ts'
@@ -11,6 +12,8 @@ export interface Scope {
   readonly acceptance: Acceptance
   /** The protections that the request gives up by asking for exactly that. */
   readonly named: readonly LossKind[]
+  /** Whose share of the store its commits use. */
+  readonly writer?: Writer | undefined
   /** The title of the task, once the work has left its request. */
   readonly task?: string
   /** Timers and listeners keep the scope in which they were added, so it has to be ended. */
@@ -20,7 +23,7 @@ export interface Scope {
 const scopes = new AsyncLocalStorage<Scope | undefined>()
 
 /** Undefined for the service's own work, such as a failover: nobody could accept its losses. */
-function currentScope(): Scope | undefined {
+export function currentScope(): Scope | undefined {
   const scope = scopes.getStore()
   return scope?.isOver ? undefined : scope
 }
@@ -34,6 +37,7 @@ export async function asTask<T>(title: string, run: () => Promise<T>): Promise<T
     judge: outer.judge,
     acceptance: outer.acceptance,
     named: outer.named,
+    writer: outer.writer,
     task: title,
     isOver: false,
   }

@@ -1,4 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { consumerOf } from '../api/access.ts'
+import { isRelief } from '../shares/writes.rules.ts'
 import { type Acceptance, parseAcceptance } from './acceptance.ts'
 import { inScope, type Scope } from './check-loss.ts'
 import type { Judge } from './judge.ts'
@@ -43,7 +45,13 @@ export function judgeRequests(app: FastifyInstance, judge: Judge): void {
     // What another host requests for itself is a step of a task that was judged there, or its own work.
     if (principal?.name === 'system' && principal.via === 'token') return inScope(undefined, done)
     const [, , , collection = ''] = (routeOptions.url ?? '').split('/', 4)
-    const scope = { judge, acceptance, named: judge.namedBy(collection, body), isOver: false }
+    const writer = principal && {
+      name: principal.name,
+      consumer: consumerOf(request),
+      isRelief: isRelief(request.method, routeOptions.schema?.operationId),
+      largestBytes: 0,
+    }
+    const scope = { judge, acceptance, named: judge.namedBy(collection, body), writer, isOver: false }
     scopes.set(request, scope)
     inScope(scope, done)
   })

@@ -11,6 +11,17 @@ export interface Consumer {
   readonly isAdministrator: boolean
 }
 
+/** A request is refused because its caller has used up their share of something. */
+export class ShareError extends ApiError {
+  /** In alerts: "the limit of …". */
+  readonly limit: string
+
+  constructor(limit: string, ...error: ConstructorParameters<typeof ApiError>) {
+    super(...error)
+    this.limit = limit
+  }
+}
+
 /** The service itself. */
 export const SYSTEM: Consumer = { user: 'system', projectIds: [], isAdministrator: true }
 
@@ -100,5 +111,9 @@ export function requireStoredShare(
   const own = existing.filter(each => isSameProject(each, added)).length
   const ofProjects = existing.filter(each => projectIdOf(each) !== DEFAULT_PROJECT_ID).length
   if (projectIdOf(added) === DEFAULT_PROJECT_ID ? own < max : hasShareLeft(own, max - ofProjects)) return
-  throw new ApiError('illegal_state', `The limit of ${own} ${noun}s has been reached in this project. ${advice}`)
+  throw new ShareError(
+    `${noun}s`,
+    'illegal_state',
+    `The limit of ${own} ${noun}s has been reached in this project. ${advice}`,
+  )
 }

@@ -13,3 +13,9 @@ export function checkOperations(operations: readonly Operation[]): void {
     if (operation.op === 'put' && operation.value === undefined) throw new TypeError(`no value for ${operation.key}`)
   }
 }
+
+export const bytesOfValue = (value: unknown): number => Buffer.byteLength(JSON.stringify(value))
+
+/** The size of the values that are written. */
+export const bytesOf = (operations: readonly Operation[]): number =>
+  operations.reduce((sum, each) => sum + (each.op === 'put' ? bytesOfValue(each.value) : 0), 0)

@@ -31,6 +31,9 @@ const toEntry = (row: Row): Entry => ({
 /** The end of the key range with this prefix: keys are printable ASCII, below 0x7f. */
 const endOf = (prefix: string): string => `${prefix}\x7f`
 
+/** The history keeps at least this many characters of values, and at most twice as many. */
+const HISTORY_LENGTH = 16 * 1024 ** 2
+
 /** The store's SQL statements; synchronous, without policy. */
 export function statements(db: SqlDatabase) {
   const meta = db.prepare<[string], number>('SELECT value FROM meta WHERE name = ?').pluck()
@@ -61,6 +64,22 @@ export function statements(db: SqlDatabase) {
   const revision = () => meta.get('revision') ?? 0
   const compacted = () => meta.get('compacted') ?? 0
 
+  /** The revision at which the history was last shortened by its size, and what was added since. */
+  let recent = { from: revision(), length: 0 }
+
+  /** Shortens the history, after values of `length` were added up to revision `now`. In batches, so that few commits pay for it. */
+  const trim = (now: number, length: number, keep: number) => {
+    let until = now - compacted() >= keep * 1.25 ? now - keep : 0
+    recent.length += length
+    if (recent.length > HISTORY_LENGTH) {
+      until = Math.max(until, Math.min(recent.from, now - 1))
+      recent = { from: now, length: 0 }
+    }
+    if (until <= compacted()) return
+    setMeta.run(until, 'compacted')
+    forget.run(until)
+  }
+
   const apply = (operations: readonly Operation[], conditions: readonly Condition[], keep: number) => {
     const current = revision()
     const conflicts = conditions
@@ -68,21 +87,18 @@ export function statements(db: SqlDatabase) {
       .map(({ key }) => key)
     if (conflicts.length > 0) return { ok: false as const, conflicts }
     const next = current + 1
-    let ordinal = 0
+    let [ordinal, length] = [0, 0]
     for (const operation of operations) {
       if (operation.op === 'put') {
         const value = JSON.stringify(operation.value)
+        length += value.length
         put.run(operation.key, value, next, next, operation.lease ?? null)
         record.run(next, ordinal++, operation.key, value)
       } else if (remove.run(operation.key).changes > 0) record.run(next, ordinal++, operation.key, null)
     }
     if (ordinal === 0) return { ok: true as const, revision: current }
     setMeta.run(next, 'revision')
-    // In batches, so that few commits pay for the clean-up.
-    if (next - compacted() >= keep * 1.25) {
-      setMeta.run(next - keep, 'compacted')
-      forget.run(next - keep)
-    }
+    trim(next, length, keep)
     return { ok: true as const, revision: next }
   }
 
@@ -91,6 +107,7 @@ export function statements(db: SqlDatabase) {
   return {
     revision,
     compacted,
+    trim,
     get: (key: string): Entry | undefined => {
       const row = get.get(key)
       return row === undefined ? undefined : toEntry(row)

@@ -16,7 +16,7 @@ export interface SqliteStore extends Store {
 }
 
 export interface SqliteStoreOptions {
-  /** Minimum number of revisions that `watch` can go back. */
+  /** Minimum number of revisions that `watch` can go back, unless their values are large. */
   keepRevisions?: number
 }
 

@@ -28,6 +28,7 @@ import * as problems from './problems.rules.ts'
 import { resourcePoolProblems } from './resource-pools.rules.ts'
 import { routerProblems } from './router.rules.ts'
 import { samlProblems } from './saml.rules.ts'
+import { databaseProblems, limitProblems } from './shared-limits.rules.ts'
 import { siteProblems } from './sites.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 import { nvmeProblems } from './storage-paths.rules.ts'
@@ -133,6 +134,7 @@ export function ownSources(
       every: MINUTE / 2,
       check: async () => commitProblems(host, await port.slowCommits()),
     },
+    'shared limits': { kinds: ['service'], every: 0, check: () => limitProblems(host, port.reachedLimits()) },
     'resource pools': {
       kinds: ['service'],
       every: MINUTE / 2,
@@ -280,6 +282,14 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       },
     },
     sites: { kinds: ['service'], every: 0, check: () => port.sites().flatMap(siteProblems) },
+    'database size': {
+      kinds: ['service'],
+      every: 0,
+      check() {
+        const own = port.hosts().find(({ id }) => id === cluster.hostId)
+        return own === undefined ? [] : databaseProblems(own, port.databaseFullness())
+      },
+    },
     zones: { kinds: ['service'], every: 0, check: () => zoneQuorumProblems(cluster.members) },
     BMCs: { kinds: ['service'], every: MINUTE / 4, check: async () => (await port.bmcs()).flatMap(bmcProblems) },
     'storage fencing': {

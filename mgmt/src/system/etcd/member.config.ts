@@ -108,8 +108,9 @@ export function memberConfig(settings: MemberSettings, place: MemberPlace): stri
       // Fewer heartbeats than by default cost less while nothing happens; a new leader is elected after 2 to 3 s.
       'heartbeat-interval': 250,
       'election-timeout': 1500,
-      // Number of entries in memory until the next snapshot.
-      'snapshot-count': 5_000,
+      // etcd counts its log in entries of any size: the first number is on the disk, and both together are in memory.
+      'snapshot-count': 500,
+      'experimental-snapshot-catch-up-entries': 1_000,
       'log-level': 'warn',
       ...(place.isVolatile && { 'unsafe-no-fsync': true }),
       ...(security && {

@@ -21,3 +21,10 @@ export function parseLogSyncs(metrics: string): LogSyncs {
   const total = upTo('+Inf')
   return { total, slow: total - upTo(SLOW_SYNC_MS / 1000) }
 }
+
+/** The size of its file at which the member stops all changes. */
+export function parseQuota(metrics: string): number {
+  const bytes = Number(/^etcd_server_quota_backend_bytes (\S+)$/m.exec(metrics)?.[1])
+  if (!(bytes > 0)) throw new Error('etcd does not report its quota')
+  return bytes
+}

@@ -1,6 +1,6 @@
 import { type Duplex, duplexPair } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
-import { type Consumer, SYSTEM } from '../../core/shares/share.rules.ts'
+import { type Consumer, ShareError, SYSTEM } from '../../core/shares/share.rules.ts'
 import { createShares } from '../../core/shares/shares.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import { REPLAY_BYTES } from './replay.ts'
@@ -104,7 +104,8 @@ export function createConsoleSessions(driver: Pick<VmDriver, 'openConsole'>, lim
   return {
     async open(id, which, signal, consumer = SYSTEM) {
       const leave = shares.take(consumer)
-      if (leave === undefined) throw new ApiError('unavailable', 'Too many consoles are open. Close some first.')
+      if (leave === undefined)
+        throw new ShareError('consoles', 'unavailable', 'Too many consoles are open. Close some first.')
       const either = AbortSignal.any([signal, closing.signal])
       try {
         const stream = await (which === 'vnc' ? driver.openConsole(id, 'vnc', either) : joinSerial(id, either))

@@ -42,6 +42,7 @@ export function consoleRoutes(service: VmService): Routes {
     } catch (error) {
       if (!(error instanceof ApiError) && !closed.signal.aborted)
         request.log.error({ err: error, reqId: request.id }, 'console failed')
+      request.noteRefusal?.(error)
       closeWithError(socket, error, 'The console could not be opened. Check the host log.')
     }
   }

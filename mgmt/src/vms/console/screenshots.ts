@@ -1,5 +1,4 @@
-import { ApiError } from '../../core/api/errors.ts'
-import { type Consumer, SYSTEM } from '../../core/shares/share.rules.ts'
+import { type Consumer, ShareError, SYSTEM } from '../../core/shares/share.rules.ts'
 import { createShares } from '../../core/shares/shares.ts'
 import type { VmDriver } from '../vm.driver.ts'
 
@@ -15,7 +14,7 @@ export function createScreenshots(driver: Pick<VmDriver, 'screenshot'>) {
     if (existing !== undefined) return await existing
     const release = shares.take(consumer)
     if (release === undefined) {
-      throw new ApiError('unavailable', 'Too many screenshots are being taken. Try again in a moment.')
+      throw new ShareError('screenshots', 'unavailable', 'Too many screenshots are being taken. Try again in a moment.')
     }
     const picture = driver.screenshot(id).finally(() => {
       taking.delete(id)

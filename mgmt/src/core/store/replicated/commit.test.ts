@@ -17,7 +17,7 @@ it('a commit whose responses were lost repeatedly is recognised, and happens onc
   await fillCluster(endpoint, undefined, { entries: [], revision: 2 })
 
   let lost = 0
-  const connection: Pick<Connection, 'call' | 'check' | 'closed'> = {
+  const connection: Pick<Connection, 'call' | 'check' | 'closed' | 'noteWritten'> = {
     async call(path, body, response, timeoutMs) {
       const result = await cluster.client.call(endpoint, path, body, response, timeoutMs ? { timeoutMs } : {})
       if (lost === 0) return result
@@ -25,6 +25,7 @@ it('a commit whose responses were lost repeatedly is recognised, and happens onc
       throw new EtcdError('the response was lost', 'undecided')
     },
     check: async () => true,
+    noteWritten() {},
     closed: new AbortController().signal,
   }
   const commit = committer(connection as Connection, 'host', () => true)

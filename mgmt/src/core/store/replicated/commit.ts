@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { EtcdError } from '../../../system/etcd/client.ts'
 import { ApiError } from '../../api/errors.ts'
+import { bytesOf } from '../operations.ts'
 import { type CommitResult, type Condition, type Operation, OutcomeUnknownError } from '../store.ts'
 import type { Connection } from './connection.ts'
 import { TxnResponse } from './messages.ts'
@@ -39,7 +40,8 @@ export function committer(connection: Connection, hostId: string, isOurs: (clust
     mark: Mark | undefined,
   ): Promise<CommitResult & { revision: number }> => {
     const token = randomBytes(12).toString('hex')
-    const size = operations.reduce((sum, each) => sum + (each.op === 'put' ? JSON.stringify(each.value).length : 0), 0)
+    const size = bytesOf(operations)
+    connection.noteWritten(size)
     const extraMs = Math.ceil(size / BYTES_PER_MS)
     const end = performance.now() + GIVE_UP_MS + extraMs
     let isUndecided = false

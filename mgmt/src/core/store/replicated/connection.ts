@@ -1,16 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { z } from 'zod'
 import { type Endpoint, EtcdError, etcdClient } from '../../../system/etcd/client.ts'
-import { LIMIT_BYTES } from '../../../system/etcd/member.config.ts'
-import { memberStatus } from '../../../system/etcd/members.ts'
+import { type MemberStatus, memberStatus } from '../../../system/etcd/members.ts'
 import type { ReplicatedStoreOptions } from './replicated.ts'
-import { maintainDatabase } from './upkeep.ts'
+import { databaseUpkeep } from './upkeep.ts'
 
 const CHECK_EVERY_MS = 2_000
 /** For this long, a loss of quorum may only be a leader election, so commits wait. */
 const ELECTION_MS = 4_000
-/** How often the file of this host's own member is checked. */
-const UPKEEP_EVERY_MS = 60_000
 
 const NO_VOTER =
   'The cluster has no quorum: no voting host is responding. It is read-only until a majority of them is back.'
@@ -22,6 +19,7 @@ interface Finding {
   /** Whether the endpoint can be used at all. */
   usable: boolean
   writable: true | string
+  status?: MemberStatus
 }
 
 /**
@@ -38,6 +36,7 @@ export function connection(
   },
 ) {
   const client = etcdClient(options.tls)
+  const upkeep = databaseUpkeep(client)
   const closed = new AbortController()
   let endpoints = options.endpoints
   let current = endpoints[0]
@@ -51,10 +50,11 @@ export function connection(
 
   const examine = async (endpoint: Endpoint): Promise<Finding> => {
     try {
-      const { cluster, hasLeader, isLearner, isFull } = await memberStatus(client, endpoint, closed.signal)
+      const status = await memberStatus(client, endpoint, closed.signal)
+      const { cluster, hasLeader, isLearner, isFull } = status
       if (isLearner || !options.isOurs(cluster)) return { usable: false, writable: NO_VOTER }
       if (!hasLeader) return { usable: false, writable: NO_MAJORITY }
-      return { usable: true, writable: isFull ? NO_SPACE : true }
+      return { usable: true, writable: isFull ? NO_SPACE : true, status }
     } catch {
       return { usable: false, writable: NO_VOTER }
     }
@@ -85,6 +85,7 @@ export function connection(
     const [endpoint, finding] = [known[index], findings[index]]
     if (endpoint === undefined) isCutOff = true
     else use(endpoint)
+    if (endpoint && finding?.status) upkeep.observe(endpoint, finding.status, endpoint.hostId === options.hostId)
     const isOneThere = findings.some(({ writable }) => writable === NO_MAJORITY)
     conclude(finding?.writable ?? (isOneThere ? NO_MAJORITY : NO_VOTER))
   }
@@ -103,11 +104,6 @@ export function connection(
     }
   }
   const watching = watch()
-  const upkeep = setInterval(() => {
-    const own = endpoints.find(({ hostId }) => hostId === options.hostId)
-    // Retried later; `writable` reports a member that does not respond.
-    if (own !== undefined) void maintainDatabase(client, own, LIMIT_BYTES).catch(() => {})
-  }, UPKEEP_EVERY_MS).unref()
 
   const endpoint = (): Endpoint => {
     if (current === undefined) throw new EtcdError('no endpoint is known', 'unreachable')
@@ -116,6 +112,10 @@ export function connection(
   return {
     writable: () => writable,
     check,
+    fullness: upkeep.fullness,
+    noteWritten(bytes: number): void {
+      if (upkeep.noteWritten(bytes)) void check()
+    },
     closed: closed.signal,
     setEndpoints(next: readonly Endpoint[]) {
       if (JSON.stringify(next) === JSON.stringify(endpoints)) return
@@ -132,7 +132,6 @@ export function connection(
       client.stream(endpoint(), path, body, message, AbortSignal.any([closed.signal, used.signal])),
     async close() {
       closed.abort()
-      clearInterval(upkeep)
       await watching
       client.close()
     },

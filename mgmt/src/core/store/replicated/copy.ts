@@ -65,10 +65,8 @@ export function openCopy(path: string, keepRevisions: number) {
         record.run(revision, ordinal, key, value ?? null)
       }
       setMeta.run('revision', now)
-      // In batches, so that few commits pay for the clean-up.
-      if (now - sql.compacted() < keepRevisions * 1.25) return
-      setMeta.run('compacted', now - keepRevisions)
-      forget.run(now - keepRevisions)
+      const length = changes.reduce((sum, { value = '' }) => sum + value.length, 0)
+      sql.trim(now, length, keepRevisions)
     }),
 
     /** Replaces everything by the content of etcd at a revision. Watchers have to list again. */

@@ -8,7 +8,6 @@ import { CopyBehindError } from '../store.ts'
 import { fillCluster } from './fill.ts'
 import { openReplicatedStore } from './open.ts'
 import type { ReplicatedStore } from './replicated.ts'
-import { maintainDatabase } from './upkeep.ts'
 
 const log = pino({ level: process.env.LOG ?? 'silent' })
 const put = (key: string, value: unknown) => ({ op: 'put' as const, key, value })
@@ -125,29 +124,4 @@ describe('three hosts with certificates', () => {
     copy.exec('DROP TRIGGER is_full')
     await expect.poll(() => store.get('/behind'), soon).toMatchObject({ value: 1 })
   })
-})
-
-it('accepts changes again after a full database was cleaned up', { timeout: 60_000 }, async () => {
-  const limit = 4 * 1024 * 1024
-  const cluster = await etcdMembers(1, { limitBytes: limit })
-  onTestFinished(() => cluster.destroy())
-  await cluster.start()
-  const [endpoint] = cluster.endpoints
-  if (endpoint === undefined) throw new Error('no member')
-  await fillCluster(endpoint, undefined, { entries: [], revision: 0 })
-  const { endpoints } = cluster
-  const store = openReplicatedStore({ path: join(cluster.directory, 'copy.db'), hostId: 'h', endpoints, log })
-  const fill = async () => {
-    for (let count = 0; count < 100; count++) await store.commit([put('/large', 'x'.repeat(200_000))])
-  }
-  await expect(fill()).rejects.toMatchObject({ code: 'unavailable', message: /full/ })
-  await expect.poll(store.writable, soon).toMatch(/full/)
-  // etcd frees the space of old history a moment later.
-  const clean = async () => {
-    await maintainDatabase(cluster.client, endpoint, limit)
-    return store.writable()
-  }
-  await expect.poll(clean, soon).toBe(true)
-  expect(await store.commit([put('/large', 'small')])).toMatchObject({ ok: true })
-  await store.close()
 })

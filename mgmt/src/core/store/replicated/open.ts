@@ -52,6 +52,7 @@ export function openReplicatedStore(options: ReplicatedStoreOptions): Replicated
 
   return {
     writable: connection.writable,
+    fullness: connection.fullness,
     cluster,
     isRemoved,
     setEndpoints: connection.setEndpoints,

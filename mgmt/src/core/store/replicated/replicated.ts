@@ -12,6 +12,8 @@ import type { Store } from '../store.ts'
 export interface ReplicatedStore extends Store {
   /** True when changes can be made, otherwise why not, as a sentence for operators. */
   writable(): true | string
+  /** How much of its quota the database of the cluster takes, from 0 to 1. At 1, no lease can be renewed. */
+  fullness(): number
   /** The etcd cluster id of the copy, once there is one. */
   cluster(): bigint | undefined
   /**
@@ -45,7 +47,7 @@ export interface ReplicatedStoreOptions {
   /** Whether this is the record that makes the host a member. */
   isOwn?: ((key: string) => boolean) | undefined
   log: Pick<Logger, 'info' | 'warn' | 'error'>
-  /** Minimum number of revisions that `watch` can go back. */
+  /** Minimum number of revisions that `watch` can go back, unless their values are large. */
   keepRevisions?: number | undefined
   /** Called when `writable()` changes. */
   onWritable?: ((writable: true | string) => void) | undefined
