@@ -2,11 +2,8 @@ import { expect, it } from 'vitest'
 import { HOST_NAME } from './context.ts'
 import { onHosts } from './on-hosts.ts'
 import { APP, eventually, LONG, OUTSIDE, routedSite, UPLINK } from './routed-site.ts'
-import { ipv6Stage } from './stages/ipv6.ts'
-import { filteredBalancerStage } from './stages/load-balancers.ts'
-import { vpnStage } from './stages/vpn.ts'
 
-/** The kernel's datapath and WireGuard on a standalone host, for machines that are too small for overlay.test.ts. */
+/** The datapath of the kernel that ships. kernel/overlay.test.ts has the other features of routers. */
 onHosts(
   'a standalone host',
   hosts => {
@@ -27,10 +24,6 @@ onHosts(
       await eventually(() => site.getFromOutside(OUTSIDE.floating, 8080, '/cgi-bin/peer')).toBe(OUTSIDE.client)
       await eventually(() => site.pings('web', OUTSIDE.client)).toBe(true)
     })
-
-    filteredBalancerStage(hosts, site)
-    ipv6Stage(hosts, site)
-    vpnStage(hosts, site)
   },
   { slowdown: 3 },
 )

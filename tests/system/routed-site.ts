@@ -72,7 +72,6 @@ export function routedSite(hosts: ThreeHosts, { isStandalone = false, mtu = GUES
 
   return {
     context,
-    isStandalone,
     vmOf,
     inGuest,
     outside,

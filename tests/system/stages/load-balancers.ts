@@ -145,8 +145,7 @@ export function filteredBalancerStage(hosts: ThreeHosts, site: RoutedSite): void
       await inGuest('web', `(echo go; sleep 9999) | nc ${INTERNAL} 70 >/tmp/heard & true`)
       await eventually(heard).toBe('early')
       const move = { hostId: site.hostId(BRAVO.name), live: true }
-      if (!site.isStandalone)
-        await taskDone(hosts.api, await hosts.api.post('/api/v1/vms/web/actions/migrate', move), 2 * BUSY_MS)
+      await taskDone(hosts.api, await hosts.api.post('/api/v1/vms/web/actions/migrate', move), 2 * BUSY_MS)
       await inGuest('app', 'touch /tmp/go')
       await eventually(heard).toContain('late')
       for (const name of ['web', 'app']) {

@@ -68,14 +68,13 @@ export function vpnStage(hosts: ThreeHosts, site: RoutedSite): void {
       await hosts.api.change('PATCH', PATH, { peers: peers.slice(1) })
       await eventually(() => laptop.pings(WEB)).toBe(false)
       await eventually(() => branch.pings(WEB)).toBe(true)
-      if (site.isStandalone) return
       await site.change({ preferredHostId: site.hostId(BRAVO.name) })
       await site.untilActiveOn(BRAVO.name)
       for (const guest of [WEB, APP]) await eventually(() => branch.pings(guest)).toBe(true)
     })
 
     it('restarts an endpoint that has ended, and leaves nothing behind when it is deleted', LONG, async () => {
-      const gateway = site.isStandalone ? hosts.first : hosts.machineOf(BRAVO)
+      const gateway = hosts.machineOf(BRAVO)
       expect((await gateway.sh("systemctl stop 'limiquantix-vpn@*'")).code).toBe(0)
       await eventually(() => branch.pings(APP)).toBe(true)
       await hosts.api.change('DELETE', PATH)
