@@ -153,8 +153,8 @@ export const realPoolTypes = ({
   ...options
 }: PoolTypeOptions & Pick<Core, 'workers'> & { encryption: Encryption; mirroring: Mirroring }): PoolTypes => ({
   ceph: cephType(options),
-  disk: withMirror(withEncryption(createDiskType(options.hostId), encryption), mirroring),
-  'lvm-thin': withMirror(withEncryption(lvmThinType(options.hostId), encryption), mirroring),
+  disk: withMirror(withEncryption(createDiskType(options.hostId, options.hostsAround), encryption), mirroring),
+  'lvm-thin': withMirror(withEncryption(lvmThinType(options.hostId, options.hostsAround), encryption), mirroring),
   nfs: nfsPoolType(options),
   'shared-disk': withEncryption(sharedDiskType(options), { ...encryption, keys: clusterKeysIn(options.store) }),
 })

@@ -100,6 +100,14 @@ test('an encrypted pool is taken over with its passphrase', async () => {
   await expect(alpha.attach(pool, source, task)).rejects.toMatchObject(claimed)
 })
 
+test('but not from an owner that is running', async () => {
+  disk.label = labelOfHost(ALPHA)
+  const seeing = createDiskType(BRAVO, async () => [{ id: ALPHA, name: 'alpha', isRunning: true, isMember: false }])
+  const taking = seeing.create(again, former, { ...task, devices: ['/dev/mapper/unlocked'] })
+  await expect(taking).rejects.toThrow('"alpha", which is running')
+  expect(disk.label).toBe(labelOfHost(ALPHA))
+})
+
 test('a local disk needs no release in another host', async () => {
   Object.assign(disk, { transport: 'sata', label: labelOfHost(ALPHA) })
   await bravo.check(former, task)

@@ -8,12 +8,12 @@ import { labelMounted, labelUnmounted, readXfsLabel } from '../../../system/disk
 import * as files from '../../../system/files/files.ts'
 import { isMounted, mountAt, unmountAt } from '../../../system/systemd/mount-unit.ts'
 import { diskWithId, isSeenByOthers, requireBlank, requireUnused } from '../../disks/disk.rules.ts'
-import { claimedDisk, isOfOtherHost, labelOfHost, POOL_LABEL } from '../../disks/pool-owner.rules.ts'
+import { claimedDisk, isOfOtherHost, labelOfHost, ownerBy, POOL_LABEL } from '../../disks/pool-owner.rules.ts'
 import { createDirPool } from '../../driver/pool.driver.dir.ts'
 import { oncePerSize } from '../disk-growth.ts'
 import { refuseUnreachable } from '../lvm-space-cache.ts'
 import { mountPointOf } from '../mount-point.ts'
-import type { PoolRef, PoolType } from '../pool.types.ts'
+import type { PoolRef, PoolType, PoolTypeOptions } from '../pool.types.ts'
 import type { DiskSource } from './source.schema.ts'
 
 const OPTIONS = ['noatime', 'nosuid', 'nodev', 'noexec']
@@ -28,7 +28,10 @@ const isThere = async (pool: PoolRef, source: DiskSource) =>
 const missing = (disk: string) => new ApiError('unavailable', `The disk "${disk}" is missing. Check its cable or slot.`)
 
 /** A pool on one disk of the host `hostId`, with an XFS file system. */
-export function createDiskType(hostId: string): PoolType<DiskSource> {
+export function createDiskType(
+  hostId: string,
+  hostsAround: PoolTypeOptions['hostsAround'] = async () => [],
+): PoolType<DiskSource> {
   const pathOf = ({ id }: PoolRef) => mountPointOf(id)
   const whenResized = oncePerSize()
   const disks = async () => (await inspectJoinedDisks()).disks
@@ -65,9 +68,12 @@ export function createDiskType(hostId: string): PoolType<DiskSource> {
       const [device] = task.devices ?? []
       if (fileSystem !== undefined) {
         task.log(`Using the existing pool on ${disk}`)
-        // An encrypted pool cannot be released beforehand, because its label is hidden: the passphrase is the confirmation.
-        if (device !== undefined && (await mayBeShared(disk))) await labelUnmounted(device, ownLabel)
-        return
+        if (device === undefined || !(await mayBeShared(disk))) return
+        // An encrypted pool cannot be released beforehand, because its label is hidden. The passphrase confirms what a
+        // release would, and so cannot overrule an owner that is seen running.
+        const owner = ownerBy((await readXfsLabel(device)).label, await hostsAround())
+        if (owner.isRunning) throw new ApiError('in_use', `The disk "${disk}" cannot be used. ${owner.problem}`)
+        return await labelUnmounted(device, ownLabel)
       }
       const path = device ?? requireBlank(await disks(), disk).path
       task.log(`Creating a file system on ${path}`)

@@ -5,8 +5,8 @@ import { diskWithId, type PoolOnDisks, requireBlank } from '../../disks/disk.rul
 import type { OnDevices } from '../../encryption/pool.type.encrypted.ts'
 import type { Space } from '../../storage.driver.ts'
 import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'
-import type { PoolRef, PoolType } from '../pool.types.ts'
-import { isSharedDisk } from '../shared-disk/shared-disk.rules.ts'
+import type { PoolRef, PoolType, PoolTypeOptions } from '../pool.types.ts'
+import { isSharedDisk, refuseRunningOwner } from '../shared-disk/shared-disk.rules.ts'
 import { type GroupClaims, groupClaims } from './lvm-thin.claim.ts'
 import { groupGrowth, groupNamed, growIntoGroup } from './lvm-thin.growth.ts'
 import { othersIn } from './lvm-thin.others.ts'
@@ -101,7 +101,10 @@ async function takeOver(name: string, hostId: string): Promise<void> {
 }
 
 /** Thin pools of LVM on the host `hostId`. */
-export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices<LvmThinSource> {
+export function lvmThinType(
+  hostId: string,
+  hostsAround: PoolTypeOptions['hostsAround'] = async () => [],
+): PoolType<LvmThinSource> & OnDevices<LvmThinSource> {
   const growWithDisks = groupGrowth()
   const claims = groupClaims(hostId, async () => (await inspectDisks()).disks)
   return {
@@ -115,6 +118,8 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
 
     async create(pool, source, task) {
       const place = placeOf(pool, source)
+      if (source.formerPool !== undefined && source.encrypted)
+        refuseRunningOwner((await findGroup(place.group)).tags, await hostsAround())
       if (source.formerPool !== undefined) return await takeOver(place.group, hostId)
       const isKnown = (await groupNamed(place.group)) !== undefined
       if (!isKnown && source.disks !== undefined) {
