@@ -13879,6 +13879,8 @@ export interface Operations {
         query?: {
           dryRun?: 'true' | 'false' | '' | undefined
           overrideMemoryLimit?: boolean | undefined
+          confirmNotRunning?: boolean | undefined
+          takeFrom?: string | undefined
           acceptLoss?: string | undefined
         }
         idempotencyKey?: string

@@ -8,15 +8,23 @@ import type { StorageContext } from './storage.context.ts'
  * but it changes and deletes none of their files ([ADR 182](../../../adr/0182-a-host-asks-before-it-starts.md)).
  */
 
-type Context = Pick<StorageContext, 'core'>
+type Context = { core: Pick<StorageContext['core'], 'hostStore'> }
 
 const marksOf = ({ core }: Context) => openRecords(core.hostStore, disputedFileRecord)
 
 export const disputedIds = async (context: Context): Promise<Set<string>> => new Set(await marksOf(context).ids())
 export const isDisputed = (context: Context, id: string): Promise<boolean> => marksOf(context).has(id)
 
-export async function refuseDisputed(context: Context, { id, name }: { id: string; name: string }): Promise<void> {
-  if (!(await isDisputed(context, id))) return
+/** The volumes of a pool that upkeep has to leave alone: disputed ones, and those that the pool says others hold. */
+export const untouchableIds = async (context: Pick<StorageContext, 'core' | 'claims'>, poolId: string) =>
+  new Set([...(await disputedIds(context)), ...(await context.claims.foreignIds(poolId))])
+
+/** Also refuses a volume that another host holds. */
+export async function refuseDisputed(
+  context: Pick<StorageContext, 'core' | 'claims'>,
+  { id, name }: { id: string; name: string },
+): Promise<void> {
+  if (!(await isDisputed(context, id))) return await context.claims.hold([id])
   const advice = 'Add this host to that cluster again, or use a clone of the volume.'
   throw new ApiError('illegal_state', `The former cluster of this host may be using "${name}". ${advice}`)
 }

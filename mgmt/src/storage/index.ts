@@ -47,6 +47,10 @@ export function storageFeature(
     graceMs: 30_000,
   }
   const isOwnPoolEncrypted = async () => !sim && (await encryption.driver.isPartitionEncrypted('local'))
+  const self = () => {
+    const { clusterId, generation = 0 } = local.current?.membership ?? {}
+    return { hostId: core.hostId, hostName: peers.hostName(core.hostId), clusterId, generation }
+  }
   const poolTypes =
     sim?.poolTypes ??
     realPoolTypes({
@@ -63,6 +67,7 @@ export function storageFeature(
       register: poolId => ports.protection.register(poolId),
       hostsAround: () => ports.neighbours.hostsAround(),
       generation: () => local.current?.membership.generation,
+      self,
     })
   const service = createStorageService(
     core,
@@ -73,6 +78,7 @@ export function storageFeature(
       link: sim ? simLink : nbdLink,
       downloads: createHttpDownloads(ports.proxy),
       peers,
+      self,
       imagePeers: imagePeers(() => ports.peers),
     },
     ports,

@@ -2,6 +2,7 @@ import type { Readable } from 'node:stream'
 import type { ByteRange } from '../core/lib/block-map.ts'
 import type { Parser, ReadPart } from '../core/parsers/parser.ts'
 import type { Provisioning } from '../model/vms/provisioning.schema.ts'
+import type { ClaimDriver } from './claims/pool-claims.port.ts'
 import type { ForeignDisk } from './content/foreign-disk.rules.ts'
 import type { Remedy } from './content/remedy.rules.ts'
 import type { Extent } from './content/vmdk/descriptor.rules.ts'
@@ -183,6 +184,8 @@ export interface VolumeDriver {
   readonly layers: LayerDriver
   /** For pools that can compare snapshots of raw volumes. */
   readonly tracking?: TrackingDriver | undefined
+  /** For pools that several hosts use. */
+  readonly claims?: ClaimDriver | undefined
   /** The existing volumes with their current files, inferred from the files; used when records are lost. */
   findVolumes(): Promise<VolumeRef[]>
 }

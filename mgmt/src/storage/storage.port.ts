@@ -6,6 +6,7 @@ import type { TaskContext } from '../core/tasks/task-engine.ts'
 import type { DiskLimits } from '../model/hardware/hardware.schema.ts'
 import type { Provisioning } from '../model/vms/provisioning.schema.ts'
 import type { ArchivePort } from './archive/archive.port.ts'
+import type { ClaimPort } from './claims/claims.port.ts'
 import type { ExportPort } from './export/export.port.ts'
 import type { VolumeMovePort } from './migration/move.port.ts'
 import type { BootFirmware, Pool, Volume } from './storage.schema.ts'
@@ -29,7 +30,7 @@ export interface VolumeForVm extends DiskFile {
 export interface VolumePort {
   /** The volume's current file. Throws `not_found` / `illegal_state` when it does not exist or is not ready. */
   volumeForVm(volumeId: string): Promise<VolumeForVm>
-  /** Throws `illegal_state` when this host was removed from a cluster that may be using the volume. */
+  /** Throws `illegal_state` when another host holds the volume, or the former cluster of this one may use it. */
   refuseDisputed(volumeId: string): Promise<void>
   /** From memory, for lists. Undefined when the volume does not exist. */
   describeVolume(volumeId: string): Volume['config'] | undefined
@@ -153,6 +154,7 @@ export interface PoolSpacePort {
 /** The storage interface that VMs use. */
 export interface StoragePort extends VolumePort, ImagePort, PoolPort, PoolAccessPort {
   readonly archives: ArchivePort
+  readonly claims: ClaimPort
   readonly exports: ExportPort
   readonly layers: LayerPort
   readonly tracking: TrackingPort

@@ -4,6 +4,10 @@ import type { Core, Service } from '../core/api/ports.ts'
 import type { WithoutHost } from '../core/api/silent-host.ts'
 import type { ImportPort, StorageUsagePort } from '../vms/vm.port.ts'
 import { createArchives } from './archive/archives.ts'
+import type { Holder } from './claims/claim.rules.ts'
+import { createClaims } from './claims/claims.ts'
+import { keepClaims } from './claims/claims.worker.ts'
+import { guardedPools } from './claims/guarded-pools.ts'
 import { createCloudImages } from './download/cloud-images.service.ts'
 import type { DownloadClient } from './download/download.client.ts'
 import { createDownloadService, type DownloadService } from './download/download.service.ts'
@@ -61,6 +65,8 @@ export interface StorageService
     ReplicaVolumePort,
     PoolAccessPort,
     PoolFencePort {
+  /** This host, as shared pools name it. */
+  readonly identity: { self(): Holder }
   readonly pools: PoolService
   readonly poolChanges: PoolChanges
   readonly poolClusters: PoolClusters
@@ -86,6 +92,8 @@ export interface StorageDrivers extends PoolDrivers {
   /** Absent where there is only one host. */
   readonly peers?: PoolPeers
   readonly imagePeers?: ImagePeers
+  /** By default this host is standalone. */
+  self?(): Holder
 }
 
 /** `ports` are read when they are needed, so they may be set after this. `now` returns milliseconds since 1970. */
@@ -98,13 +106,19 @@ export function createStorageService(
   const core = { ...parent, workers: parent.workers.group() }
   const records = storageRecords(core)
   const recover = (pool: StoredPool) => recoverStorage(context, images, pool)
-  const pools = createPoolService(core, records, drivers, recover, id => ports.usage.volumeIsOpen(id))
-  const claims = createStorageClaims(core, records.uploads)
-  const quota = createFileQuota(claims, records.uploads)
+  const opened = createPoolService(core, records, drivers, recover, id => ports.usage.volumeIsOpen(id))
+  const { hostId } = core
+  const identity = { self: drivers.self ?? (() => ({ hostId, hostName: hostId, clusterId: undefined, generation: 0 })) }
+  const self = () => identity.self()
+  const claims = createClaims({ core, volumes: records.volumes, driverOf: id => opened.driverOf(id).claims, self })
+  const pools = guardedPools(opened, claims, core.log)
+  const spaceClaims = createStorageClaims(core, records.uploads)
+  const quota = createFileQuota(spaceClaims, records.uploads)
   const context: StorageContext = {
     core,
     pools,
     records,
+    claims,
     quota,
     usage: () => ports.usage,
     imports: () => ports.imports,
@@ -124,6 +138,7 @@ export function createStorageService(
   const background = storageWorkers(context, { images, uploads, downloads, exports, transfers, tracking, poolTypes })
 
   return {
+    identity,
     pools,
     poolChanges,
     poolClusters,
@@ -131,6 +146,7 @@ export function createStorageService(
     mirrors: createPoolMirrorService(context, drivers.poolTypes),
     images,
     imageCopies,
+    claims,
     volumes,
     moves: {
       ...createVolumeMoves(context),
@@ -204,8 +220,9 @@ export function createStorageService(
       await poolChanges.finishInterrupted()
       await pools.start()
       ports.peers?.serveStreams(transfers.serve, TRANSFER_PREFIX)
-      await claims.start()
+      await spaceClaims.start()
       await background.start()
+      keepClaims(context, self)
     },
     close: core.workers.close,
   }

@@ -7,6 +7,7 @@ import { followMembers } from '../cluster/membership/members.ts'
 import { membershipFiles } from '../cluster/membership/membership.ts'
 import { CLUSTER_PORTS } from '../cluster/tcp-ports.ts'
 import { SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
+import { newId } from '../core/lib/id.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import type { Store } from '../core/store/store.ts'
 import { exec } from '../system/exec.ts'
@@ -59,6 +60,7 @@ export async function testCluster(
   const authority = await clusterAuthority()
   const ports = await freePorts(names.length)
   const hosts: TestHost[] = []
+  const clusterId = newId()
   for (const [index, name] of names.entries()) {
     const host = await testApp({
       host: name,
@@ -67,6 +69,8 @@ export async function testCluster(
     })
     const { core, config, features } = host.deps
     await authority.admit(core.hostId, config.stateDir)
+    // It has no membership, which would name its cluster.
+    features.storage.service.identity.self = () => ({ hostId: core.hostId, hostName: name, clusterId, generation: 0 })
     const member = {
       format: 1 as const,
       name,

@@ -43,12 +43,17 @@ export function objectsIn(target: string): { kind: string; id: string }[] {
   })
 }
 
+/** Query parameters with which an administrator overrules a safeguard. */
+export const CONFIRMATIONS: readonly string[] = ['confirmNotRunning', 'takeFrom']
+
 function detailOf({ who, action, outcome }: AuditRecord, { taskId, changes }: RequestDetails): Detail {
   if (who === 'system') return DETAIL.internal
   if (action === REFUSED_READ) return DETAIL.requests
   const isCovered =
     taskId !== undefined &&
-    !changes.some(({ field, from, hidden }) => from !== null || hidden || field === 'acceptLoss')
+    !changes.some(
+      ({ field, from, hidden }) => from !== null || hidden || field === 'acceptLoss' || CONFIRMATIONS.includes(field),
+    )
   return outcome === 'ok' && (isCovered || ROUTINE.test(action)) ? DETAIL.requests : DETAIL.events
 }
 

@@ -6,7 +6,7 @@ import type { RequestObserver } from '../core/http/audit-hook.ts'
 import { partsOf } from '../core/http/length-limits.ts'
 import { withDeadline } from '../core/lib/deadline.ts'
 import { changesOf, isFields, leavesOf, recordable, settingsOf } from './changes.rules.ts'
-import { objectsIn, type RequestDetails } from './entries.rules.ts'
+import { CONFIRMATIONS, objectsIn, type RequestDetails } from './entries.rules.ts'
 
 /** A change does not wait longer for its old values. */
 const TIMEOUT_MS = 2_000
@@ -146,6 +146,9 @@ export function observeRequests(
       const shown = isAction ? changes.filter(({ hidden }) => !hidden) : changes
       const accepted = [...(request.acceptance?.stated ?? [])].join(', ')
       if (accepted !== '') shown.push({ field: 'acceptLoss', from: null, to: accepted, hidden: false })
+      for (const [field, to] of Object.entries(request.query ?? {}))
+        if (CONFIRMATIONS.includes(field) && to !== 'false')
+          shown.push({ field, from: null, to: String(to), hidden: false })
       return { objects, changes: shown, taskId }
     },
   }

@@ -27,8 +27,8 @@ import { folderRoutes } from './folders/folder.routes.ts'
 import { guestRoutes } from './guest/guest.routes.ts'
 import { updateRoutes } from './lifecycle/vm.update.routes.ts'
 import { VmMigrate, VmMoveOptions } from './migration/migration.schema.ts'
-import { overrideOf } from './power/memory-limit.routes.ts'
-import { MemoryLimitQuery, VmStartPreview } from './power/start.schema.ts'
+import { startOverridesOf } from './power/memory-limit.routes.ts'
+import { VmStartPreview, VmStartQuery } from './power/start.schema.ts'
 import { VmRelations } from './relations/relations.schema.ts'
 import type { RelationService } from './relations/relations.ts'
 import { scheduleRoutes } from './schedule/schedule.routes.ts'
@@ -193,7 +193,7 @@ export function vmRoutes(service: VmService, relations: RelationService): Routes
       operationId: 'startVm',
       summary: ACTION_TEXT.start,
       description: 'A dry run responds with status 200, or with the error that the start or its task would have.',
-      query: MemoryLimitQuery,
+      query: VmStartQuery,
       response: { 200: VmStartPreview, 202: TaskAccepted },
       permission: 'vms:power',
       sites: 'open',
@@ -201,7 +201,7 @@ export function vmRoutes(service: VmService, relations: RelationService): Routes
       audit: 'vm.start',
       dryRun: true,
       run: async ({ id, by, request, reply }) => {
-        const override = overrideOf(request)
+        const override = startOverridesOf(request)
         if (isDryRun(request)) return await service.previewStart(id, override)
         return accepted(reply, await service.power(id, 'start', { ...by, ...override }), id)
       },

@@ -51,7 +51,7 @@ import { toMove } from './migration/migration.rules.ts'
 import { exportVm } from './ovf/vm.export.ts'
 import type { BootSource } from './power/boot-once.schema.ts'
 import { bootOnce } from './power/boot-once.ts'
-import type { MemoryOverride, VmStartPreview } from './power/start.schema.ts'
+import type { MemoryOverride, StartOverrides, VmStartPreview } from './power/start.schema.ts'
 import { startVm } from './power/start.ts'
 import { createAutostart } from './power/vm.autostart.ts'
 import { actOnVm, previewStart, startForUser } from './power/vm.power.ts'
@@ -124,9 +124,9 @@ export interface VmService
   userData(id: string): string
   clone(id: string, wanted: VmClone, by: Requestor): Promise<{ task: Task; vmId: string }>
   remove(id: string, deleteVolumes: boolean, by: Requestor): Promise<Task>
-  power(id: string, action: VmAction, by: Requestor & MemoryOverride): Promise<Task>
+  power(id: string, action: VmAction, by: Requestor & StartOverrides): Promise<Task>
   /** Throws what a start would, or its task. */
-  previewStart(id: string, override?: MemoryOverride): Promise<VmStartPreview>
+  previewStart(id: string, override?: StartOverrides): Promise<VmStartPreview>
   bootOnce(id: string, source: BootSource, by: Requestor): Promise<Task>
   /** Moves all of its disks to another pool. */
   moveDisks(id: string, to: VmMoveDisks, by: Requestor): Promise<Task>
@@ -196,7 +196,8 @@ export function createVmService(
   const notifyUpdated = (id: string) => core.events.resource('vms', id, 'updated')
   const guestAddresses = createGuestAddresses(core.workers, driver, { agentOf, runningIds, configOf, notifyUpdated })
   const { isSuperseded = async () => false } = options
-  const gateContext = { core, records, driver, placement, protection, isSuperseded, snapshotsOf: snapshotStore.ofVm }
+  const around = { placement, protection, isSuperseded, claims: storage.claims }
+  const gateContext = { ...around, core, records, driver, snapshotsOf: snapshotStore.ofVm }
   const power = createPowerStates(gateContext)
   const context = createContext(core, driver, ports, {
     records,

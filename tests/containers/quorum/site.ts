@@ -11,6 +11,7 @@ import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { PASSWORD } from '../../system/context.ts'
 import { FENCING_FAULTS } from '../../system/guard.ts'
+import type { Machine } from '../../system/machine.ts'
 import { BUSY_MS, type NfsExport, soon } from '../../system/three-hosts.ts'
 import type { Container } from '../lab/container.ts'
 import type { ContainerHosts } from '../lab/container-hosts.ts'
@@ -22,14 +23,14 @@ export const LONG = { timeout: 900_000 }
 export const QUORUM_FAULTS = [...FENCING_FAULTS, killed('limiquantix-etcd')]
 
 /** The VMs that the hypervisor of a host has, or those that it runs. */
-export async function domainsOn(host: Container, which: 'all' | 'state-running'): Promise<string[]> {
+export async function domainsOn(host: Machine, which: 'all' | 'state-running'): Promise<string[]> {
   const { code, output } = await host.sh(`virsh -q list --${which} --name`)
   expect(code, output).toBe(0)
   return output.split(/\s+/).filter(Boolean).sort()
 }
 
 /** The steps of the manual, for an administrator who is logged in to one host. */
-export async function administratorAt(host: Container) {
+export async function administratorAt(host: Pick<Container, 'url' | 'address'>) {
   const api = await ApiClient.connect(host.url)
   await api.login(PASSWORD)
   const list = async <T>(path: string) => (await api.get<{ items: T[] }>(`/api/v1/${path}`)).items

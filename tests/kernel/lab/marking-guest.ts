@@ -27,8 +27,8 @@ export class MarkingGuest {
     this.vm = vm
   }
 
-  static async start(context: StageContext, name: string, poolId: string): Promise<MarkingGuest> {
-    const guest = new MarkingGuest(await startCountingGuest(context, name, { poolId, ticks: 9 }))
+  static async start(context: StageContext, name: string, poolId: string, hostId?: string): Promise<MarkingGuest> {
+    const guest = new MarkingGuest(await startCountingGuest(context, name, { poolId, ticks: 9, hostId }))
     await guest.mark(context)
     return guest
   }

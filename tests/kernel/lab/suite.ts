@@ -46,6 +46,7 @@ export class KernelHosts extends ThreeHosts<KernelHost> {
     const host = new KernelHost(`${this.options.name}-${name}`, address)
     if (this.options.guestCpuPercent !== undefined) host.limitGuests(this.options.guestCpuPercent)
     await host.plugDisk(DATA_SERIAL, DATA_MIB)
+    await this.options.prepare?.(host)
     return host
   }
 
@@ -107,6 +108,8 @@ interface Options {
   hasStorageSwitch?: boolean
   /** For guests whose BIOS polls a stalled or empty disk, which would starve the only processor of their host. */
   guestCpuPercent?: number
+  /** Comes before the first boot of each host. */
+  prepare?: Prepare
 }
 
 export function onKernelHosts(title: string, options: Options, define: (hosts: KernelHosts) => void): void {

@@ -27,6 +27,7 @@ import {
 import type { Vm, VmUpdate } from '../../../mgmt/api-types.ts'
 import type { VmAction } from '../../../mgmt/src/model/vms/vm.schema.ts'
 import { VM_RULES, type VmVerb, whyNot } from '../../../mgmt/src/vms/vm.rules.ts'
+import { startOrAsk } from '../pages/vms/holder-question.ts'
 import { askAboutMemory, demandOf } from '../pages/vms/memory-question.ts'
 import { whyNotMove } from '../pages/vms/move/move-plan.ts'
 import { whyNoSnapshot } from '../pages/vms/snapshots/snapshot-draft.ts'
@@ -63,7 +64,7 @@ const POWER = {
     done: 'Starting',
     async prepare(vms) {
       const query = await askAboutMemory(vms.map(demandOf), 'Start')
-      return query && (vm => vmApi.start(vm.id, query))
+      return query && (vm => (vms.length === 1 ? startOrAsk(vm, query) : vmApi.start(vm.id, query)))
     },
     harmless: 'singly',
     selection: 'button',

@@ -19,7 +19,13 @@ export function riskProblem(vm: VmAtRisk): Problem {
       ...common,
       title: `${vm.name} may be running in the former cluster`,
       message:
-        'This host is no longer a member of its cluster, so it does not start the VM automatically. If the cluster has the VM or uses its volumes, delete it here and keep its disks. Otherwise, start it, or add this host to the cluster again.',
+        'This host is no longer a member of its cluster, so it does not start the VM automatically. If the cluster has the VM or uses its volumes, delete it here and keep its disks. Otherwise, add this host to the cluster again, or start the VM and confirm that no other host uses its disks.',
+    }
+  if (vm.risk === 'held')
+    return {
+      ...common,
+      title: `Another host holds a disk of ${vm.name}`,
+      message: `${vm.reason} This host does not start the VM, and neither changes nor deletes that disk.`,
     }
   if (vm.risk === 'conflict')
     return {

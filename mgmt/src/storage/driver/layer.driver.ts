@@ -15,9 +15,9 @@ type Progress = (done: number, total: number) => void
 export interface LayerDriver {
   /**
    * Gives the current file of an unused volume a permanent name, which stays valid when `volumePath` is repointed. With
-   * `isNew`, nothing else can refer to the file yet.
+   * `isNew`, nothing else can refer to the file yet. With `isConnected`, the caller has just connected it.
    */
-  ensurePermanentName(volume: VolumeRef, options?: { isNew?: boolean }): Promise<DiskFile>
+  ensurePermanentName(volume: VolumeRef, options?: { isNew?: boolean; isConnected?: boolean }): Promise<DiskFile>
   /** The target of a link such as `volumePath`; any other file itself. */
   behind(file: DiskFile): Promise<DiskFile>
   /** Makes `volumePath` a link to `file`; a volume that is still a single file under that name is not changed. */

@@ -10,6 +10,8 @@ const WITHOUT_POOL: ReadonlySet<PropertyKey> = new Set([
   'statePath',
   'admit',
 ])
+/** Objects with further methods. */
+const PARTS: ReadonlySet<PropertyKey> = new Set(['layers', 'tracking', 'claims'])
 /** Returns a stream instead of a promise. */
 const SYNCHRONOUS: ReadonlySet<PropertyKey> = new Set(['streamUpload'])
 /** Read-only calls: the caller gets the reason as soon as the pool is offline, although the call itself may hang. */
@@ -67,8 +69,7 @@ export function failingFast<T extends object>(driver: T, presence: Availability)
   return new Proxy(driver, {
     get(target, name) {
       const value: unknown = Reflect.get(target, name)
-      if ((name === 'layers' || name === 'tracking') && typeof value === 'object' && value !== null)
-        return failingFast(value, presence)
+      if (PARTS.has(name) && typeof value === 'object' && value !== null) return failingFast(value, presence)
       if (typeof value !== 'function' || WITHOUT_POOL.has(name)) return value
       return (...args: unknown[]) => {
         const { problem } = presence

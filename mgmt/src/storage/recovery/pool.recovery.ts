@@ -58,6 +58,7 @@ export function createPoolRecovery(context: StorageContext, types: PoolTypes, pe
       const elsewhere = await contentsElsewhere()
       // A host that has left the cluster since the first check was not asked.
       await requireOwn()
+      await context.claims.takeAbandoned(id, [core.hostId, ...(peers?.hostIds() ?? [])])
       const unknown = volumes.filter(volume => !elsewhere.has(volume.id))
       const kept = [
         ...(await recoverVolumes(context, pool, unknown, task)),

@@ -1,4 +1,4 @@
-import { disputedIds } from '../disputed-files.ts'
+import { untouchableIds } from '../disputed-files.ts'
 import type { ImageService } from '../images/image.service.ts'
 import { noteLeftovers } from '../migration/volume.leftovers.ts'
 import type { StorageContext } from '../storage.context.ts'
@@ -23,7 +23,7 @@ export async function recoverStorage(context: StorageContext, images: ImageServi
   const found = isShared ? [] : await driver.findVolumes()
   /** Volumes whose files are deleted here. */
   const removed = new Set<string>()
-  const disputed = await disputedIds(context)
+  const disputed = await untouchableIds(context, pool.id)
   /** What another host started is completed by that host. */
   const isOurs = (record: StoredVolume | StoredImage) =>
     record.config.poolId === pool.id && record.hostId === core.hostId && !disputed.has(record.id)

@@ -1,5 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { disputedIds } from '../disputed-files.ts'
+import { untouchableIds } from '../disputed-files.ts'
 import type { StorageContext } from '../storage.context.ts'
 import type { TrackingSnapshot } from '../storage.driver.ts'
 import type { TrackingPort } from './tracking.port.ts'
@@ -13,7 +13,7 @@ export interface TrackingService extends TrackingPort {
   sweep(poolId: string): Promise<void>
 }
 
-export function createTrackingService({ core, pools, records, now }: StorageContext): TrackingService {
+export function createTrackingService({ core, pools, records, claims, now }: StorageContext): TrackingService {
   const swept = new Map<string, { at: number; wasFull: boolean }>()
   const snapshotsIn = (poolId: string) => {
     const { tracking } = pools.driverOf(poolId)
@@ -32,7 +32,7 @@ export function createTrackingService({ core, pools, records, now }: StorageCont
     const [isFull, last] = [isTooFull(space), swept.get(poolId)]
     if (last?.wasFull === isFull && Math.abs(now() - last.at) < SWEEP_MS) return
     const own = new Set((await records.volumes.list()).filter(core.owns).map(({ id }) => id))
-    for (const id of await disputedIds({ core })) own.delete(id)
+    for (const id of await untouchableIds({ core, claims }, poolId)) own.delete(id)
     await removeWhere(
       poolId,
       each => own.has(each.volumeId) && (isFull || hasExpired(each.checkpoint, core.clock.trusted(now()))),

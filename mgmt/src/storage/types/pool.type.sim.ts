@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import * as files from '../../system/files/files.ts'
+import { claimFiles } from '../claims/claim-files.ts'
 import { createSimPool, type SimPool, type SimPoolOptions } from '../driver/pool.driver.sim.ts'
 import type { PoolRef, PoolType } from './pool.types.ts'
 
@@ -26,7 +27,9 @@ export function createSimType<Source>(options: SimTypeOptions<Source>): PoolType
   const open = (pool: PoolRef, source: Source): SimPool => {
     const existing = made.get(pool.id)
     if (existing !== undefined) return existing
-    const driver = createSimPool({ ...common, root: rootOf(pool, source), capacityBytes: capacityBytes(source) })
+    const at = rootOf(pool, source)
+    const plain = createSimPool({ ...common, root: at, capacityBytes: capacityBytes(source) })
+    const driver = shared ? Object.assign(plain, { claims: claimFiles(at) }) : plain
     made.set(pool.id, driver)
     return driver
   }

@@ -3,6 +3,7 @@ import type { Core } from '../../core/api/ports.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { ExtensionPort } from '../../host/extensions/extension.port.ts'
+import type { Holder } from '../claims/claim.rules.ts'
 import type { PoolOnDisks } from '../disks/disk.rules.ts'
 import { createDirPool } from '../driver/pool.driver.dir.ts'
 import { clusterKeysIn } from '../encryption/cluster-keys.store.ts'
@@ -144,6 +145,7 @@ export interface PoolTypeOptions extends Partial<RegistrationPort & NeighbourPor
   peers: PoolPeers
   /** Increases each time the cluster is recovered from a loss of quorum. */
   generation?(): number | undefined
+  self?(): Holder
 }
 
 /** One line per type, as in `types/types.sim.ts`. */

@@ -2,6 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { type Step, transact } from '../../core/kinds/transaction.ts'
 import { newId } from '../../core/lib/id.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
+import { together } from '../../core/lib/together.ts'
 import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import { isDisputed } from '../disputed-files.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
@@ -18,12 +19,19 @@ const ENOUGH_BYTES = 256 * 1024 ** 2
 
 /** The files that volumes consist of, by the volume that they belong to. */
 export function createLayerService(context: StorageContext): LayerPort {
-  const { core, pools, records } = context
+  const { core, pools, records, claims } = context
   const open = async (volumeId: string) => {
     const record = localVolume(context, await records.volumes.require(volumeId))
     await pools.usable(record.config.poolId)
     const driver = pools.driverOf(record.config.poolId)
     return { record, driver, layers: driver.layers }
+  }
+  /** For what changes the files of a volume. */
+  const hold = async (volumeId: string) => {
+    const opened = await open(volumeId)
+    // The record of a volume that is coming to a pool of this host still names the other pool.
+    if (core.owns(opened.record)) await claims.hold([volumeId])
+    return opened
   }
   /** LVM and Ceph change one volume at a time; concurrent commands would block each other until they time out. */
   const inTurn = inTurns()
@@ -34,7 +42,7 @@ export function createLayerService(context: StorageContext): LayerPort {
     write: (driver: VolumeDriver, file: DiskFile, until: AbortSignal) => Promise<void>,
     mayUseReserve = false,
   ) => {
-    const { record, driver, layers } = await open(volumeId)
+    const { record, driver, layers } = await hold(volumeId)
     const file = await layers.behind(driver.currentFile(record))
     await driver.connect?.(file)
     if (builtOn(await layers.list(), volumeId).length > 0)
@@ -74,21 +82,23 @@ export function createLayerService(context: StorageContext): LayerPort {
     checkDepth,
     async ensurePermanentName(volumeId) {
       const { record, driver, layers } = await open(volumeId)
-      const file = await layers.ensurePermanentName(record)
+      // Connecting writes nothing, and takes long enough to hide the time in which Ceph reports the holder.
+      await together([hold(volumeId), Promise.resolve(driver.connect?.(driver.currentFile(record)))])
+      const file = await layers.ensurePermanentName(record, { isConnected: true })
       if (file.path === driver.currentFile(record).path) return false
       await records.volumes.update(volumeId, ({ config }) => ({ config: { ...config, file } }))
       return true
     },
     async connect(volumeId, incoming) {
-      const { record, driver } = await open(volumeId)
+      const { record, driver } = await hold(volumeId)
       if (incoming) driver.admit?.(volumeId, incoming)
       await driver.connect?.(driver.currentFile(record))
     },
     nextFile: async volumeId => await (await open(volumeId)).layers.nextFile(volumeId),
-    add: async (volumeId, base, file) => await (await open(volumeId)).layers.add(base, file),
+    add: async (volumeId, base, file) => await (await hold(volumeId)).layers.add(base, file),
 
     async use(volumeId, file) {
-      const { record, driver, layers } = await open(volumeId)
+      const { record, driver, layers } = await hold(volumeId)
       const sizeBytes = await requireSize(volumeId, file)
       if (driver.currentFile(record).path !== file.path || record.config.sizeBytes !== sizeBytes)
         await records.volumes.update(volumeId, ({ config }) => ({ config: { ...config, file, sizeBytes } }))
@@ -97,6 +107,7 @@ export function createLayerService(context: StorageContext): LayerPort {
     },
 
     async useAll(files) {
+      await claims.hold(files.map(({ volumeId }) => volumeId))
       const steps: Step[] = []
       for (const { volumeId, file } of files) {
         const sizeBytes = await requireSize(volumeId, file)
@@ -173,21 +184,23 @@ export function createLayerService(context: StorageContext): LayerPort {
       return true
     },
     async shrink(volumeId, file) {
-      const { record, driver, layers } = await open(volumeId)
+      const { record, driver, layers } = await hold(volumeId)
       if (layers.shrink === undefined || file.path === driver.currentFile(record).path) return
       await layers.shrink(file)
     },
     clonesOf: async volumeId => builtOn(await (await open(volumeId)).layers.list(), volumeId),
-    fit: async (volumeId, upper, lower) => await (await open(volumeId)).layers.fit(upper, lower),
+    fit: async (volumeId, upper, lower) => await (await hold(volumeId)).layers.fit(upper, lower),
     async merge(volumeId, upper, lower, { progress, signal }) {
-      await (await open(volumeId)).layers.merge(upper, lower, progress, signal)
+      await (await hold(volumeId)).layers.merge(upper, lower, progress, signal)
     },
     async rebase(volumeId, file, base, { progress, signal }) {
-      await (await open(volumeId)).layers.rebase(file, base, progress, signal)
+      await (await hold(volumeId)).layers.rebase(file, base, progress, signal)
     },
-    renameBase: async (volumeId, file, base) => await (await open(volumeId)).layers.renameBase(file, base),
+    renameBase: async (volumeId, file, base) => await (await hold(volumeId)).layers.renameBase(file, base),
     async remove(volumeId, file) {
-      if (!(await isDisputed(context, volumeId))) await (await open(volumeId)).layers.remove(file)
+      if (await isDisputed(context, volumeId)) return
+      const { record, layers } = await open(volumeId)
+      if (await claims.mayDelete(record.config.poolId, volumeId)) await layers.remove(file)
     },
     statePath: (snapshotId, what) => own().statePath(snapshotId, what),
     stateBytes: async snapshotId => await own().stateBytes(snapshotId),

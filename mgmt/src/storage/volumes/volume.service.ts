@@ -338,6 +338,8 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
           refuseUsed(existing.name, context.usage().usersOfVolume(id), 'Detach it first.')
           if (await isDisputed(context, id))
             task.log('Its files are kept: the former cluster of this host may use them')
+          else if (!(await context.claims.mayDelete(existing.config.poolId, id)))
+            task.log('Its files are kept: by its pool, another host holds it')
           await deleteNow(id)
         },
       )

@@ -71,6 +71,9 @@ export async function move(from: string, to: string): Promise<void> {
   if (dirname(from) !== dirname(to)) await sync(dirname(from))
 }
 
+/** Renames a file without opening it, which an NFS server refuses in its grace period. Not synced. */
+export const moveEmpty = (from: string, to: string): Promise<void> => rename(from, to)
+
 /** Copies a file to a new one; where the file system can, both share their blocks until one is written to. Not synced. */
 export async function copy(from: string, to: string): Promise<void> {
   await copyFile(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL)
@@ -188,8 +191,8 @@ export async function measure(path: string): Promise<{ sizeBytes: number; alloca
   return info && { sizeBytes: info.size, allocatedBytes: info.blocks * 512 }
 }
 
-/** Makes a file of this length that takes no space yet, or changes the length of one. Not synced: for simulators. */
-export async function setLength(path: string, sizeBytes: number, flags: 'wx' | 'r+'): Promise<void> {
+/** Makes a file of this length that takes no space yet, or changes the length of one. Not synced. */
+export async function setLength(path: string, sizeBytes: number, flags: 'w' | 'wx' | 'r+'): Promise<void> {
   await withFile(path, flags, handle => handle.truncate(sizeBytes))
 }
 

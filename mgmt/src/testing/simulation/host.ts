@@ -23,6 +23,7 @@ import { openSqliteStore } from '../../core/store/sqlite.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { createWorkers } from '../../core/workers/runner.ts'
+import type { RescuePort } from '../../vms/failover/failover.port.ts'
 import { elapsed } from './clock.ts'
 import { simulatedMember } from './etcd.runner.ts'
 import { admits, areConnected, type Machine, world } from './machines.ts'
@@ -59,7 +60,10 @@ export interface SimulatedService {
   join(admission: Awaited<ReturnType<LocalActions['admission']>>): Promise<void>
 }
 
-export async function startService(machine: Machine): Promise<SimulatedService> {
+export async function startService(
+  machine: Machine,
+  planRescue: RescuePort['planRescue'] = async () => ({ losses: [], run: async () => {} }),
+): Promise<SimulatedService> {
   const { id: hostId, name, address, directory } = machine
   mkdirSync(directory, { recursive: true })
   const hostStore = openSqliteStore(join(directory, 'state.db'))
@@ -143,7 +147,7 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
     gossip: { update() {}, located: members => members, unknownEndpoints, close: async () => {} },
     limit: noPortLimit,
     lossesOfLeaving: () => [],
-    planRescue: async () => ({ losses: [], run: async () => {} }),
+    planRescue,
     whyNeeded: async () => [],
     sinceWhen: () => '',
   })

@@ -44,7 +44,7 @@ export const STREAMING: VmHold = {
 }
 
 export const IN_DISPUTE =
-  'The former cluster of this host may be using its disks. If it does, delete the VM here and keep its disks. Otherwise, start it manually first.'
+  'The former cluster of this host may be using its disks. If it does, delete the VM here and keep its disks. Otherwise, an administrator can start it by confirming that no other host uses them.'
 
 /** This host has lost its membership, and the VM has disks in a shared pool. */
 export const DISPUTED: VmHold = {

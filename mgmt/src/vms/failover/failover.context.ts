@@ -5,17 +5,20 @@ import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Step } from '../../core/kinds/transaction.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
+import type { ClaimPort } from '../../storage/claims/claims.port.ts'
 import { toMove } from '../migration/migration.rules.ts'
 import type { Obstacles } from '../obstacles/obstacles.ts'
 import type { Autostart } from '../power/vm.autostart.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
+import type { StoredVm } from '../vm.store.ts'
 
 /** What decides whether a VM may start. It comes before `VmContext`, which has the gate. */
 export interface GateContext extends SuccessorPort, Pick<VmContext, 'core' | 'records' | 'driver'> {
   readonly placement: PlacementPort
   readonly protection: ProtectionPort
+  readonly claims: ClaimPort
   snapshotsOf(vmId: string): StoredSnapshot[]
 }
 
@@ -25,6 +28,9 @@ export interface FailoverContext extends GateContext, PowerContext, Pick<VmConte
   readonly autostart: Pick<Autostart, 'startAgain'>
   readonly verdictOn: Obstacles['verdictOn']
 }
+
+export const volumeIdsOf = ({ config }: Pick<StoredVm, 'config'>): string[] =>
+  config.disks.map(({ volumeId }) => volumeId)
 
 export const isUnavailable = (error: unknown): boolean => error instanceof ApiError && error.code === 'unavailable'
 

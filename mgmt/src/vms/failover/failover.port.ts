@@ -14,11 +14,12 @@ export interface OwnVm {
 
 /**
  * `unprotected`: it runs, and has lost its protection. `disputed`: a former cluster of this host may be running it.
- * `conflict`: a host has returned with another version of it.
+ * `conflict`: a host has returned with another version of it. `held`: a pool names another holder of one of its disks.
  */
 export type VmAtRisk = { readonly id: string; readonly name: string } & (
   | { readonly risk: 'unprotected'; readonly reason: string }
   | { readonly risk: 'disputed' }
+  | { readonly risk: 'held'; readonly reason: string }
   | { readonly risk: 'conflict'; readonly hostName: string }
 )
 

@@ -18,7 +18,7 @@ import { isOff } from '../power/vm.power.ts'
 import { rebootJournal } from '../power/vm.reboot.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { noteDeleted } from './deleted-vms.ts'
-import { type FailoverContext, unchanged } from './failover.context.ts'
+import { type FailoverContext, unchanged, volumeIdsOf } from './failover.context.ts'
 import type { FailoverPort, LostStoragePort, RescuePort, TakeOverPreviewPort, VmAtRisk } from './failover.port.ts'
 import { createFailover } from './failover.ts'
 import { createFirmwareStates } from './firmware-states.ts'
@@ -131,7 +131,12 @@ export function createVmFailover(
       const conflicting = (await conflicts.listReadable()).flatMap(({ id, value }) =>
         own([id]).map(({ name }): VmAtRisk => ({ id, name, risk: 'conflict', ...value })),
       )
-      return [...unprotected, ...others, ...conflicting]
+      const held = [...records.all()].flatMap((vm): VmAtRisk[] => {
+        if (!core.owns(vm) || others.some(({ id }) => id === vm.id)) return []
+        const reason = volumeIdsOf(vm).map(context.claims.knownRefusal).find(Boolean)
+        return reason ? [{ id: vm.id, name: vm.name, risk: 'held', reason }] : []
+      })
+      return [...unprotected, ...others, ...held, ...conflicting]
     },
 
     async start() {

@@ -10,15 +10,16 @@ import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords, openSingleton } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
+import { succeeds } from '../../core/lib/succeeds.ts'
 import type { Store } from '../../core/store/store.ts'
 import { memberRecord } from '../../model/members/member.kind.ts'
 import { disputedFileRecord } from '../../storage/disputed.kind.ts'
 import { poolKind, volumeKind } from '../../storage/storage.kind.ts'
-import type { StartGate } from '../context/start-gate.ts'
+import type { StartGate, Starting } from '../context/start-gate.ts'
 import { DISPUTED, IN_DISPUTE } from '../context/vm.locks.ts'
 import { ownerOf } from '../migration/migration.store.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type GateContext, isUnavailable, unchanged } from './failover.context.ts'
+import { type GateContext, isUnavailable, unchanged, volumeIdsOf } from './failover.context.ts'
 
 export const REFUSALS = {
   noQuorum:
@@ -28,6 +29,7 @@ export const REFUSALS = {
     'Not possible yet: quorum was forced without this host, so the VM may be running on another one. This host rejoins the cluster automatically.',
   disputed: IN_DISPUTE,
 }
+const CAN_CONFIRM = 'An administrator can start it by confirming that it has not.'
 type Doubt = keyof typeof REFUSALS
 
 /** A volume without a record counts too: the record of the VM in memory may be older than the store. */
@@ -48,25 +50,24 @@ export async function holdDisputedVms({ hostStore, tasks, workers, log }: GateCo
 /**
  * A host that has been away is out of date until it has asked: the cluster may have given its VMs on shared storage, or
  * their volumes, to other hosts ([ADR 182](../../../../adr/0182-a-host-asks-before-it-starts.md)).
+ * Where it cannot ask the cluster, or asks an outdated one, the pools tell it.
  */
-export interface Ownership extends Pick<StartGate, 'mayAutostart'> {
-  /** Throws `illegal_state` unless the VM may start here. A user can vouch for what this host cannot find out. */
-  confirm(vm: StoredVm, isByUser: boolean): Promise<void>
+export interface Ownership extends Pick<StartGate, 'mayAutostart' | 'checkOwner' | 'vouch'> {
+  /** Throws `illegal_state` unless the VM may start here, by the cluster and by the pools of its disks. */
+  confirm(vm: StoredVm, how: Starting): Promise<void>
   /** A user has started the VM, and so has decided that this version of it is the right one. */
   settle(vmId: string): Promise<void>
 }
 
 export function createOwnership(context: GateContext): Ownership {
-  const { core, records, placement } = context
+  const { core, records, placement, claims } = context
   const { store } = core
   const disputed = openRecords(core.hostStore, disputedRecord)
   const conflicts = openRecords(store, conflictRecord)
   const members = openRecords(store, memberRecord)
-  /** VMs that this service has started. Their guests can be restarted after a loss of quorum. */
-  const confirmed = new Set<string>()
+  const states = openRecords(store, powerRecord)
 
-  const ask = async (vm: StoredVm): Promise<Doubt | undefined> => {
-    if (await context.isSuperseded()) return 'superseded'
+  const askStore = async (vm: StoredVm): Promise<Doubt | undefined> => {
     // Whether the condition holds does not matter: the commit brings the copy of the store up to date.
     const hasQuorum = await transact(store, [unchanged(context, vm)]).then(
       () => true,
@@ -77,10 +78,20 @@ export function createOwnership(context: GateContext): Ownership {
     if (await disputed.has(vm.id)) return 'disputed'
     return hasQuorum ? undefined : 'noQuorum'
   }
+  const ask = async (vm: StoredVm) => ((await context.isSuperseded()) ? 'superseded' : await askStore(vm))
   const isExposed = async (vm: StoredVm) =>
-    (await hasSharedDisk(store, vm)) ||
-    (await openRecords(store, powerRecord).has(vm.id)) ||
-    (await disputed.has(vm.id))
+    (await hasSharedDisk(store, vm)) || (await states.has(vm.id)) || (await disputed.has(vm.id))
+
+  /** With high availability, the others rely on a VM that is recorded as off, so only a forced quorum can start it. */
+  const isConfirmable = async (vm: StoredVm, doubt: Doubt) =>
+    doubt === 'disputed' || (doubt === 'noQuorum' && !(await states.has(vm.id)))
+  const refuse = async (vm: StoredVm, doubt: Doubt | undefined, { isVouched, isRestart }: Starting) => {
+    if (doubt === undefined) return
+    if (!(await isConfirmable(vm, doubt))) throw new ApiError('illegal_state', REFUSALS[doubt])
+    if (isVouched || (isRestart && doubt === 'noQuorum')) return
+    const message = doubt === 'noQuorum' ? `${REFUSALS.noQuorum} ${CAN_CONFIRM}` : REFUSALS[doubt]
+    throw new ApiError('illegal_state', message, { details: { confirmNotRunning: true } })
+  }
 
   const stillMembers = async (ids: readonly string[]) => (await members.ids()).filter(id => ids.includes(id))
   const absentIds = async () =>
@@ -102,18 +113,35 @@ export function createOwnership(context: GateContext): Ownership {
         const doubt = await ask(vm)
         if (doubt === 'disputed' || doubt === 'recovered') return 'never'
         if (doubt !== undefined || (await awaitsOtherHost(vmId))) return 'later'
+        if (!(await succeeds(claims.hold(volumeIdsOf(vm))))) return 'later'
       }
       return (await conflicts.has(vmId)) ? 'never' : 'now'
     },
 
-    async confirm(vm, isByUser) {
+    async checkOwner(vmId, { vouch, isQuick = false }) {
+      const vm = records.known(vmId)
+      if (!(await isExposed(vm))) return
+      const doubt = await (isQuick ? askStore(vm) : ask(vm))
+      const ids = volumeIdsOf(vm)
+      // The pool comes first: its refusal names the holder, and a plain confirmation does not overrule it.
+      if (!isQuick || doubt === 'disputed' || ids.some(claims.knownRefusal)) await claims.check(ids, vouch?.takeFrom)
+      if (!isQuick || (doubt !== undefined && (await isConfirmable(vm, doubt))))
+        await refuse(vm, doubt, { isVouched: vouch !== undefined })
+    },
+
+    async vouch(vmId, { takeFrom }) {
+      const vm = records.known(vmId)
+      await refuse(vm, (await isExposed(vm)) ? await ask(vm) : undefined, { isVouched: true })
+      await claims.vouch(volumeIdsOf(vm), takeFrom)
+    },
+
+    async confirm(vm, how) {
       if (!(await isExposed(vm))) return
       const doubt = await ask(vm)
-      const isAccepted = doubt === 'noQuorum' ? isByUser || confirmed.has(vm.id) : doubt === 'disputed' && isByUser
-      if (doubt !== undefined && !isAccepted) throw new ApiError('illegal_state', REFUSALS[doubt])
+      await refuse(vm, doubt, how)
+      await claims.hold(volumeIdsOf(vm))
       // The guest changes its disks, so a host that returns with another version of the VM has to see a change.
       if (doubt === undefined && (await absentIds()).length > 0) await records.update(vm.id, {})
-      confirmed.add(vm.id)
     },
 
     async settle(vmId) {

@@ -15,7 +15,7 @@ import { noteStarted } from './restart.store.ts'
 const ATTEMPTS = 3
 
 /** Records whether VMs on shared storage are running, so that those of a failed host can be recovered safely. */
-export interface PowerStates extends Pick<StartGate, 'starting' | 'mayAutostart'> {
+export interface PowerStates extends Pick<StartGate, 'starting' | 'mayAutostart' | 'checkOwner' | 'vouch'> {
   /** Brings the record of a VM of this host up to date. False when that has to be repeated. */
   update(vm: StoredVm, isEligible: boolean): Promise<boolean>
   /** Whether a start of the VM has ended since the last call. It changes the record, even if it fails. */
@@ -53,17 +53,17 @@ export function createPowerStates(context: GateContext): PowerStates {
   }
 
   return {
-    async starting(vmId, start, isByUser) {
+    async starting(vmId, start, how) {
       beingStarted.add(vmId)
       try {
-        await ownership.confirm(records.known(vmId), isByUser)
+        await ownership.confirm(records.known(vmId), how)
         await claim(records.known(vmId))
         await start()
       } finally {
         beingStarted.delete(vmId)
         started.add(vmId)
       }
-      await Promise.all([isByUser && ownership.settle(vmId), noteStarted(core, vmId)]).catch(error =>
+      await Promise.all([how.isManual && ownership.settle(vmId), noteStarted(core, vmId)]).catch(error =>
         core.log.warn({ err: error, vm: vmId }, 'a start was not recorded yet'),
       )
     },
@@ -71,6 +71,8 @@ export function createPowerStates(context: GateContext): PowerStates {
     wasStarted: vmId => started.delete(vmId),
 
     mayAutostart: ownership.mayAutostart,
+    checkOwner: ownership.checkOwner,
+    vouch: ownership.vouch,
 
     async update(vm, isEligible) {
       const { id } = vm

@@ -8,6 +8,9 @@ import type { VmRecovery } from './recovery.schema.ts'
 
 type Hosts = Awaited<ReturnType<typeof protectedHosts>>
 
+const VOUCHING = { ...BY, vouch: {} }
+const NEEDS_CONFIRMATION = { code: 'illegal_state', details: { confirmNotRunning: true } }
+
 const preview = async ({ a, b }: Hosts) => await b.service.failover.recovery.preview(a.core.hostId, { start: false })
 const recover = ({ a, b }: Hosts, wanted: Partial<VmRecovery> = {}) =>
   b.ended(b.service.failover.recovery.recover(a.core.hostId, { start: false, ...wanted }, BY))
@@ -20,6 +23,7 @@ test('an isolated host cannot start a VM that others may recover, and discards i
   hosts.isolate()
   const { error } = await a.ended(a.service.power(id, 'start', BY))
   expect(error?.message).toContain('without quorum')
+  expect((await a.ended(a.service.power(id, 'start', VOUCHING))).error?.message).toContain('without quorum')
   await a.service.startAgain([id], new AbortController().signal)
   expect((await a.driver.get(id))?.power).toBe('off')
 
@@ -67,7 +71,7 @@ test('a VM that may be running needs the confirmation', async () => {
   expect((await b.driver.get(off))?.power).toBe('off')
 })
 
-test('without high availability or quorum, only a user starts a VM on shared storage', async () => {
+test('without high availability or quorum, only a confirmation starts a VM on shared storage', async () => {
   await using hosts = await protectedHosts()
   const { a, cluster } = hosts
   const id = await hosts.make('plain', { start: false })
@@ -76,7 +80,14 @@ test('without high availability or quorum, only a user starts a VM on shared sto
   hosts.isolate()
   await a.service.startAgain([id], new AbortController().signal)
   expect((await a.driver.get(id))?.power).toBe('off')
-  expect(await a.ended(a.service.power(id, 'start', BY))).toMatchObject({ status: 'succeeded' })
+  await expect(a.service.power(id, 'start', BY)).rejects.toMatchObject(NEEDS_CONFIRMATION)
+  await expect(a.service.previewStart(id)).rejects.toMatchObject(NEEDS_CONFIRMATION)
+  expect(await a.ended(a.service.power(id, 'start', VOUCHING))).toMatchObject({ status: 'succeeded' })
+  // The guest can be reset, but a confirmation holds for one start only.
+  expect(await a.ended(a.service.bootOnce(id, 'menu', BY))).toMatchObject({ status: 'succeeded' })
+  await a.ended(a.service.power(id, 'stop', BY))
+  await expect(a.service.power(id, 'start', BY)).rejects.toMatchObject(NEEDS_CONFIRMATION)
+  expect((await a.ended(a.service.bootOnce(id, 'menu', BY))).error?.message).toContain('without quorum')
 })
 
 test.each([
@@ -92,7 +103,7 @@ test.each([
   await expect.poll(async () => (await hosts.b.driver.get(id))?.power, SOON).toBe('off')
 })
 
-test('a host that was removed in its absence leaves the start of its VMs to a user', async () => {
+test('a host that was removed in its absence leaves the start of its VMs to an administrator', async () => {
   await using hosts = await protectedHosts()
   const { a, store } = hosts
   const id = await hosts.make('spare', { start: false })
@@ -105,6 +116,7 @@ test('a host that was removed in its absence leaves the start of its VMs to a us
   expect((await a.driver.get(id))?.power).toBe('off')
   expect(await a.service.failover.atRisk()).toEqual([{ id, name: 'spare', risk: 'disputed' }])
   await expect(a.service.remove(id, true, BY)).rejects.toThrow('keep its disks')
-  expect(await a.ended(a.service.power(id, 'start', BY))).toMatchObject({ status: 'succeeded' })
+  await expect(a.service.power(id, 'start', BY)).rejects.toMatchObject(NEEDS_CONFIRMATION)
+  expect(await a.ended(a.service.power(id, 'start', VOUCHING))).toMatchObject({ status: 'succeeded' })
   expect(await a.service.failover.atRisk()).toEqual([])
 })

@@ -10,7 +10,7 @@ import { DRIVES } from '../context/vm.media.ts'
 import { toMove } from '../migration/migration.rules.ts'
 import { inStartOrder } from '../power/vm.autostart.ts'
 import type { StoredVm } from '../vm.store.ts'
-import type { FailoverContext } from './failover.context.ts'
+import { type FailoverContext, volumeIdsOf } from './failover.context.ts'
 import type { RescuePort } from './failover.port.ts'
 import { mayRun, whyNoFailover, withoutAdvice } from './failover.rules.ts'
 import type { FirmwareStates } from './firmware-states.ts'
@@ -131,6 +131,12 @@ export function createVmRecovery(
     return plans
   }
 
+  /** Comes first: a host that boots with a quorum of its own has to find its volumes taken, whatever happens later. */
+  const takeVolumes = async (failed: NamedHost, task: TaskContext, volumeIds?: readonly string[]) => {
+    for (const problem of await context.claims.takeFromFailed(failed.id, volumeIds))
+      task.log(`A pool still names ${failed.name} as the holder of volumes. ${problem}`)
+  }
+
   const run = async (plans: readonly Plan[], failed: NamedHost, task: TaskContext) => {
     const left: string[] = []
     for (const [index, { vm, shown, wanted, revision }] of plans.entries()) {
@@ -169,12 +175,11 @@ export function createVmRecovery(
       })
       return {
         losses,
-        run: task =>
-          run(
-            plans.filter(plan => whyLost(plan) === null),
-            failed,
-            task,
-          ),
+        async run(task) {
+          await takeVolumes(failed, task)
+          const possible = plans.filter(plan => whyLost(plan) === null)
+          await run(possible, failed, task)
+        },
       }
     },
 
@@ -216,6 +221,8 @@ export function createVmRecovery(
       return await core.tasks.start(spec, async task => {
         if (isOff) task.log(`${by.name} has confirmed that ${failed.name} is powered off.`)
         for (const refusal of refusals) task.log(refusal)
+        const volumeIds = possible.flatMap(({ vm }) => volumeIdsOf(vm))
+        if (isOff) await takeVolumes(failed, task, volumeIds)
         await run(possible, failed, task)
       })
     },

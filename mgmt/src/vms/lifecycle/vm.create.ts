@@ -252,7 +252,10 @@ async function checkMedia(context: Pick<VmContext, 'checks' | 'tools'>, wanted: 
 export async function checkDelete(context: Context, record: StoredVm, deleteVolumes: boolean): Promise<void> {
   context.assertCan('delete', record)
   if (deleteVolumes && context.core.tasks.hasHold(record.id, DISPUTED)) throw new ApiError('illegal_state', IN_DISPUTE)
-  if (deleteVolumes && record.phase === 'ready') await refuseOriginal(context, record, ownDisks(record.config.disks))
+  if (!deleteVolumes || record.phase !== 'ready') return
+  const disks = ownDisks(record.config.disks)
+  await context.tools.storage.claims.check(disks.map(({ volumeId }) => volumeId))
+  await refuseOriginal(context, record, disks)
 }
 
 /**

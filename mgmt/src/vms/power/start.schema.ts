@@ -14,6 +14,27 @@ export const MemoryLimitQuery = DryRunQuery.extend({
   }),
 })
 
+export const VmStartQuery = MemoryLimitQuery.extend({
+  confirmNotRunning: adminOnly(z.enum(['true', 'false']).optional(), { unset: 'false' }).meta({
+    description:
+      'lets an administrator start a VM on shared storage without quorum, or on a removed host, by confirming that no other host uses its disks',
+  }),
+  takeFrom: adminOnly(z.string().min(1).max(300).optional()).meta({
+    description:
+      'the same when the pool names another host as the holder of a disk: the name of that host. If it does use the disk, the start corrupts it',
+  }),
+})
+
+/** An administrator has confirmed that no other host uses the disks of a VM. */
+export interface Vouch {
+  /** The holder that the pool names. */
+  readonly takeFrom?: string | undefined
+}
+
+export interface StartOverrides extends MemoryOverride {
+  readonly vouch?: Vouch | undefined
+}
+
 export interface MemoryOverride {
   readonly overridesLimit?: boolean
 }

@@ -9,12 +9,14 @@ import type { VmSpec } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { BootSource } from './boot-once.schema.ts'
 import type { StartReason } from './start.rules.ts'
+import type { Vouch } from './start.schema.ts'
 import { checkMaintenance, checkStart, refuseElsewhere } from './start-check.ts'
 
 export interface Start {
   reason: StartReason
-  /** A user has chosen Start, and so vouches that the VM runs nowhere else. */
+  /** A user has chosen Start. */
   isManual?: boolean
+  vouch?: Vouch | undefined
   /** The memory limit applies although no user has asked for the start. It never keeps a VM off that was running. */
   isLimited?: boolean
   /** What it needs besides its disks: the NBD socket behind those that are incomplete, a file with its memory, or a device to boot from. */
@@ -60,12 +62,13 @@ async function startDomain(context: PowerContext, vm: StoredVm, { socket, memory
 async function startAsOwner(
   context: PowerContext,
   vm: StoredVm,
-  { reason, from, isManual = false }: Start,
+  { reason, from, isManual, vouch }: Start,
 ): Promise<void> {
   // While the earlier steps waited for storage, the host may have entered maintenance mode, or lost its lease.
   checkMaintenance(context, vm, reason)
   await refuseElsewhere(context, vm.id)
-  await context.tools.gate.starting(vm.id, () => startDomain(context, vm, from), isManual)
+  const how = { isManual, isRestart: reason === 'reboot', isVouched: vouch !== undefined }
+  await context.tools.gate.starting(vm.id, () => startDomain(context, vm, from), how)
   // A start that waited for its storage can outlast a failover. The guest is still in its firmware then.
   if ((await readKind(context.core.store, vmKind).header(vm.id))?.hostId === vm.hostId) return
   await context.driver.act(vm.id, 'stop')
@@ -77,6 +80,7 @@ export async function startVm(context: PowerContext, id: string, start: Start): 
   const { core, tools, memory, observer } = context
   const { reason, from = {}, isDefined = false, isLimited = reason === 'user' } = start
   const hasExport = from.socket !== undefined
+  if (start.vouch !== undefined) await tools.gate.vouch(id, start.vouch)
   if (!isDefined) await finishChanges(context, id)
   const vm = context.require(id)
   // Capacity is checked where it is claimed: below, and when a test VM is created.

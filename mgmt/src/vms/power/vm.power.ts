@@ -9,7 +9,7 @@ import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import type { PowerContext } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
-import type { MemoryOverride, VmStartPreview } from './start.schema.ts'
+import type { StartOverrides, VmStartPreview } from './start.schema.ts'
 import { startVm } from './start.ts'
 import { checkStart, refuseElsewhere } from './start-check.ts'
 import { notingReboot } from './vm.reboot.ts'
@@ -32,17 +32,20 @@ export async function actOnVm(
   context: PowerContext,
   record: StoredVm,
   action: VmAction,
-  by: Requestor,
+  by: Requestor & StartOverrides,
   shutdownMs = SHUTDOWN_MS,
 ): Promise<Task> {
   const isPowerCycle = action === 'reboot' && context.observer.get(record.id)?.restartRequired
   const verbs: VmVerbs = isPowerCycle ? ['reboot', 'shutdown', 'start'] : [action]
   const run = async (task: TaskControl) => {
     if (by.because !== undefined) task.log(by.because)
+    const { vouch } = by
+    if (vouch !== undefined)
+      task.log(`${by.name} has confirmed that ${vouch.takeFrom ?? 'any other host'} does not use the disks`)
     try {
       // `startForUser` applies admission control before the task begins, so that the response has its refusal.
       if (action === 'start')
-        await startVm(context, record.id, { reason: 'automatic', isManual: by.name !== BY_THE_SERVICE.name })
+        await startVm(context, record.id, { reason: 'automatic', vouch, isManual: by.name !== BY_THE_SERVICE.name })
       else if (action === 'shutdown') await shutDown(context, record.id, task, shutdownMs)
       else if (action === 'reboot') await reboot(context, record.id, task, shutdownMs)
       else {
@@ -63,11 +66,12 @@ export async function actOnVm(
 export async function startForUser(
   context: PowerContext,
   record: StoredVm,
-  by: Requestor & MemoryOverride,
+  by: Requestor & StartOverrides,
   elsewhere: (vm: StoredVm, by: Requestor) => Promise<Task | undefined>,
 ): Promise<Task> {
   context.assertCan('start', record)
   const { memory, tools } = context
+  await tools.gate.checkOwner(record.id, { vouch: by.vouch, isQuick: true })
   const claims = [await tools.gate.admit(record)]
   const release = () => {
     for (const each of claims) each()
@@ -78,7 +82,7 @@ export async function startForUser(
     return await actOnVm(context, record, 'start', { ...by, because })
   }
   try {
-    const task = (await elsewhere(record, by)) ?? (await here())
+    const task = (by.vouch ? undefined : await elsewhere(record, by)) ?? (await here())
     context.core.tasks.wait(task.id).then(release, release)
     return task
   } catch (error) {
@@ -91,11 +95,12 @@ export async function startForUser(
 export async function previewStart(
   context: PowerContext,
   vm: StoredVm,
-  { overridesLimit = false }: MemoryOverride,
+  { overridesLimit = false, vouch }: StartOverrides,
   otherHost: (vm: StoredVm) => Promise<string | undefined>,
 ): Promise<VmStartPreview> {
   context.assertCan('start', vm)
-  const hostId = (await otherHost(vm)) ?? vm.hostId
+  await context.tools.gate.checkOwner(vm.id, { vouch })
+  const hostId = (vouch ? undefined : await otherHost(vm)) ?? vm.hostId
   // The choice of another host includes that it can run the VM.
   const isElsewhere = hostId !== vm.hostId
   await checkStart(context, vm, { reason: 'user' }, { host: isElsewhere, budget: isElsewhere || overridesLimit })

@@ -42,7 +42,8 @@ export const vmApi = {
       body: { poolId, volumeIds: volumeIds && [...volumeIds] },
     }),
   act: (id: string, action: VmAction) => api('POST', `/vms/{id}/actions/${action}`, { params: { id } }),
-  start: (id: string, query: MemoryQuery) => api('POST', '/vms/{id}/actions/start', { params: { id }, query }),
+  start: (id: string, query: MemoryQuery & { confirmNotRunning?: boolean; takeFrom?: string }) =>
+    api('POST', '/vms/{id}/actions/start', { params: { id }, query }),
   read,
   readDisk: (vm: Vm, disk: VmDisk) => read(vm).then(now => taggedEntry(now, now.config.disks, disk)),
   readNic: (vm: Vm, nic: VmNic) => read(vm).then(now => taggedEntry(now, now.config.nics, nic)),

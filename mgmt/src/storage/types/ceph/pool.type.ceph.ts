@@ -21,6 +21,7 @@ import { disksToAdd, idOfDisk } from './ceph.disk-ids.ts'
 import { localDisks, prepareDisks, removeUnfinished, untilUsed, useDisks } from './ceph.disks.ts'
 import { cephFence } from './ceph.fence.ts'
 import { BETWEEN_NETWORKS } from './ceph.health.ts'
+import { cephHolders } from './ceph.holders.ts'
 import { completeJoin, joinHost, leaveHost, monitorAddresses } from './ceph.hosts.ts'
 import { explainAccess, imagesIn } from './ceph.images.ts'
 import { continueAlone, removeLostHost, requireLost } from './ceph.lost.ts'
@@ -375,14 +376,14 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
 
     space,
     fence: (pool, source) => cephFence(placeOf(pool, source)),
-    open: (pool, source) =>
-      createDevicePool(
-        imagesIn(
-          placeOf(pool, source),
-          () => space(pool, source),
-          async () => await register?.(pool.id),
-        ),
-        writePastCache,
-      ),
+    open(pool, source) {
+      const at = placeOf(pool, source)
+      const images = imagesIn(
+        at,
+        () => space(pool, source),
+        async () => await register?.(pool.id),
+      )
+      return { ...createDevicePool(images, writePastCache), claims: cephHolders(at) }
+    },
   }
 }

@@ -40,9 +40,9 @@ export function createLvmLayers(
   }
 
   return {
-    async ensurePermanentName(volume) {
+    async ensurePermanentName(volume, { isConnected = false } = {}) {
       const file = currentFile(volume)
-      await volumes.connect?.(file)
+      if (!isConnected) await volumes.connect?.(file)
       await repairBitmaps(volumes, file)
       return file
     },

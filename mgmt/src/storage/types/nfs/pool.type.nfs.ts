@@ -6,8 +6,10 @@ import { familyOf, tryExport } from '../../../system/disks/nfs.ts'
 import { listNames, remove, removeIfEmpty, replaceFile } from '../../../system/files/files.ts'
 import { existsByChild, spaceByChild } from '../../../system/files/space.ts'
 import { isMounted, mountAt, mountedFrom, unmountAt } from '../../../system/systemd/mount-unit.ts'
+import { CLAIMS_FOLDER, claimFiles } from '../../claims/claim-files.ts'
 import { createDirPool } from '../../driver/pool.driver.dir.ts'
 import { POOL_FOLDERS } from '../../driver/pool.files.ts'
+import { StorageNotReady } from '../../not-ready.rules.ts'
 import { poolKind } from '../../storage.kind.ts'
 import { mountPointOf } from '../mount-point.ts'
 import type { PoolRef, PoolType, PoolTypeOptions } from '../pool.types.ts'
@@ -21,6 +23,10 @@ type Installation = Pick<PoolTypeOptions, 'hostId' | 'store' | 'peers'>
 const markOf = (poolId: string) => join(mountPointOf(poolId), markName(poolId))
 /** Marks the directory on the server as a pool. */
 const mark = (poolId: string) => replaceFile(markOf(poolId), MARK, 0o644)
+
+async function requireMounted(at: string): Promise<void> {
+  if (!(await isMounted(at))) throw new StorageNotReady('unavailable', 'The export is not mounted yet.')
+}
 
 function exportOf({ server, path }: NfsSource): NfsExport {
   const found = parseExport(server, path)
@@ -154,7 +160,8 @@ export function nfsPoolType({ hostId, store, peers }: Installation): PoolType<Nf
         const isUsed = (await listNames(mountPointOf(pool.id))).some(name => name.startsWith(`${markName(pool.id)}.`))
         if (isUsed) log('Another installation still uses the pool.')
         else await remove(markOf(pool.id))
-        for (const folder of isUsed ? [] : POOL_FOLDERS) await removeIfEmpty(join(mountPointOf(pool.id), folder))
+        for (const folder of isUsed ? [] : [...POOL_FOLDERS, CLAIMS_FOLDER])
+          await removeIfEmpty(join(mountPointOf(pool.id), folder))
       } catch (error) {
         signal.throwIfAborted()
         log(
@@ -166,7 +173,7 @@ export function nfsPoolType({ hostId, store, peers }: Installation): PoolType<Nf
 
     async space({ id }, source) {
       const at = mountPointOf(id)
-      if (!(await isMounted(at))) throw new ApiError('unavailable', 'The export is not mounted yet.')
+      await requireMounted(at)
       try {
         const space = await spaceByChild(at)
         await sign(id)
@@ -176,6 +183,9 @@ export function nfsPoolType({ hostId, store, peers }: Installation): PoolType<Nf
       }
     },
 
-    open: ({ id }) => createDirPool({ root: mountPointOf(id), requireMount: true }),
+    open({ id }) {
+      const root = mountPointOf(id)
+      return { ...createDirPool({ root, requireMount: true }), claims: claimFiles(root, () => requireMounted(root)) }
+    },
   }
 }

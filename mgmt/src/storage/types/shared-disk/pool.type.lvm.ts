@@ -15,6 +15,7 @@ import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'
 import { createDevicePool } from '../lvm-thin/lvm-thin.pool.ts'
 import { placeOf } from '../lvm-thin/lvm-thin.rules.ts'
 import type { PoolRef, PoolType, PoolTypeOptions } from '../pool.types.ts'
+import { sharedDiskClaims } from './shared-disk.claims.ts'
 import { releaseLeftovers, reservationFence } from './shared-disk.fence.ts'
 import { followDiskSizes, type SharedGroup, sharedGroup } from './shared-disk.group.ts'
 import {
@@ -48,7 +49,7 @@ interface Opened {
 
 /** A volume group on a disk that all hosts see, with logical volumes that one host at a time uses. */
 export function sharedDiskType(
-  options: Pick<PoolTypeOptions, 'hostId' | 'store' | 'peers' | 'generation' | 'register' | 'hostsAround'> & {
+  options: Pick<PoolTypeOptions, 'hostId' | 'store' | 'peers' | 'generation' | 'self' | 'register' | 'hostsAround'> & {
     workers: Workers
   },
 ): PoolType<SharedDiskSource> & OnDevices<SharedDiskSource> {
@@ -211,6 +212,10 @@ export function sharedDiskType(
       return reservationFence(hostId, () => at.disks, requireNamed)
     },
 
-    open: (pool, source) => createDevicePool(open(pool, source).volumes),
+    open(pool, source) {
+      const { group, volumes } = open(pool, source)
+      const claims = options.self && sharedDiskClaims(group, options.self, () => peers.hostIds())
+      return { ...createDevicePool(volumes), claims }
+    },
   }
 }

@@ -1,4 +1,5 @@
 import { ApiError } from '../../../core/api/errors.ts'
+import type { Claim, Holder } from '../../claims/claim.rules.ts'
 import { type Disk, isSeenByOthers } from '../../disks/disk.rules.ts'
 import { hostTag, ownersIn, partOf, placeOf } from '../lvm-thin/lvm-thin.rules.ts'
 import type { SharedDiskSource } from './source.schema.ts'
@@ -74,6 +75,10 @@ export function refuseRunningOwner(
 export const isNamed = (tags: readonly string[], hostId: string): boolean =>
   ownersIn(tags, '').some(({ hostId: id }) => id === hostId)
 
+/** The latest generation of the cluster that has changed the group. */
+export const generationIn = (tags: readonly string[]): number =>
+  Math.max(0, ...tags.flatMap(tag => (tag.startsWith(GENERATION) && Number(tag.slice(GENERATION.length))) || []))
+
 /**
  * The changes that make the tags of a group match the cluster, or why this host may change nothing in it. Only a host
  * that is already tagged can add others, so a removed host cannot add itself back.
@@ -92,8 +97,7 @@ export function reviewGroup(tags: readonly string[], poolId: string, known: Know
   if (strangers.length > 0 && !members.has(hostId))
     return `The disk is used by other hosts, which are not in a cluster with this one: ${namesOf(strangers)}.`
   const current = tags.filter(tag => tag.startsWith(GENERATION))
-  const latest = Math.max(0, ...current.map(tag => Number(tag.slice(GENERATION.length)) || 0))
-  if (others.length > 0 && latest > generation)
+  if (others.length > 0 && generationIn(tags) > generation)
     return 'Other hosts have recovered the cluster without this host. It can modify the disk again after it has rejoined them.'
   const wanted = `${GENERATION}${generation}`
   const missing = [...members].filter(([id]) => !named.some(each => each.hostId === id))
@@ -116,6 +120,27 @@ export const ownerTag = (hostId: string): string => `${OWNER}${hostId}`
 export const ownerIn = (tags: readonly string[]): string | undefined =>
   tags.find(tag => tag.startsWith(OWNER))?.slice(OWNER.length)
 export const ownerTagsIn = (tags: readonly string[]): string[] => tags.filter(tag => tag.startsWith(OWNER))
+
+/**
+ * Who holds each volume. The generation is that of the whole group, so a later one holds all of them, until its hosts are
+ * removed from the cluster of this one.
+ */
+export function claimsOfGroup(
+  { tags, volumes }: { tags: readonly string[]; volumes: readonly Pick<Found, 'name' | 'tags'>[] },
+  self: Holder,
+  memberIds: readonly string[],
+): Claim[] {
+  const others = ownersIn(tags, '').filter(({ hostId }) => hostId !== self.hostId)
+  const member = others.find(({ hostId }) => memberIds.includes(hostId))
+  const generation = member === undefined ? self.generation : generationIn(tags)
+  const byVolume = new Map(volumes.map(each => [partOf(each.name)?.volumeId, ownerIn(each.tags)]))
+  return [...byVolume].flatMap(([volumeId, ownerId]) => {
+    if (volumeId === undefined) return []
+    const other = others.find(({ hostId }) => hostId === ownerId) ?? (generation > self.generation ? member : undefined)
+    const holder = other && { hostId: other.hostId, hostName: other.hostName ?? other.hostId }
+    return { ...self, ...holder, volumeId, generation }
+  })
+}
 
 /** The backing volume of a volume, for hosts that cannot read its header because another host uses it. */
 export const baseTag = (name: string): string => `${BASE}${name}`

@@ -14,7 +14,7 @@ const BY = { name: 'administrator' }
 export const volumeIdsOf = ({ config }: StoredVm): string[] => config.disks.map(({ volumeId }) => volumeId)
 
 /** The machines with an etcd of a later generation than that of a host. The generation is part of its token. */
-export const laterVoters = (host: Host | undefined): Machine[] =>
+const laterVoters = (host: Host | undefined): Machine[] =>
   world.machines.filter(
     ({ etcd }) => Number(etcd?.group.token.split('-')[5]) > (host?.generation() ?? Number.POSITIVE_INFINITY),
   )
@@ -123,10 +123,17 @@ export function createAdministrator(site: Site<Host>, decisions: Decisions) {
     attempt(host, `removes ${lost.name}`, () => host.done(host.cluster.declareGone(lost.id, lost.name, BY)), [lost])
   }
 
+  /** Hosts whose forced quorum has not succeeded. One that lost its power in the middle has no member of etcd. */
+  const forcing = new Set<Machine>()
+  const force = (host: Host, missing: readonly Machine[] = []) => {
+    forcing.add(host.machine)
+    const work = () => host.done(host.cluster.continueAlone('cluster', BY)).then(() => forcing.delete(host.machine))
+    attempt(host, 'forces quorum', work, missing)
+  }
   const forceQuorum = (host: Host) => {
     const missing = machines.filter(each => !isPeer(host, each) && services.get(each)?.actions.isMember() !== false)
     if (removed.has(host.machine) || missing.some(({ isOn }) => isOn)) return
-    attempt(host, 'forces quorum', () => host.done(host.cluster.continueAlone('cluster', BY)), missing)
+    force(host, missing)
   }
 
   /** As the alerts of a removed host advise, deletes its copies of what the cluster uses, and adds it again. */
@@ -152,6 +159,11 @@ export function createAdministrator(site: Site<Host>, decisions: Decisions) {
   return {
     create,
     mayBoot: (machine: Machine) => ![...keptOff].some(({ by, machines }) => !by?.isOver && machines.includes(machine)),
+    /** Repeats an interrupted forced quorum, if the return of all hosts has not brought the quorum back. */
+    finishForcing() {
+      const stuck = [...services.values()].find(each => forcing.has(each.machine) && each.actions.writable() !== true)
+      if (stuck !== undefined) force(stuck)
+    },
     act(host: Host) {
       if (!host.actions.isMember()) addAgain(host)
       else if (host.actions.writable() !== true) forceQuorum(host)

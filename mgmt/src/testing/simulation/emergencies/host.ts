@@ -1,9 +1,11 @@
 import { ApiError } from '../../../core/api/errors.ts'
-import { openKind } from '../../../core/kinds/kind-store.ts'
 import { oneByOne } from '../../../core/lib/together.ts'
-import { poolKind, volumeKind } from '../../../storage/storage.kind.ts'
+import { createClaims } from '../../../storage/claims/claims.ts'
+import type { ClaimDriver } from '../../../storage/claims/pool-claims.port.ts'
+import { storageRecords } from '../../../storage/storage.store.ts'
 import { noteDeleted } from '../../../vms/failover/deleted-vms.ts'
 import type { FailoverContext } from '../../../vms/failover/failover.context.ts'
+import type { Rescue } from '../../../vms/failover/failover.port.ts'
 import { createLeftovers } from '../../../vms/failover/leftovers.ts'
 import { createPowerStates } from '../../../vms/failover/power-states.ts'
 import { createReassignment } from '../../../vms/failover/reassignment.ts'
@@ -25,25 +27,35 @@ export interface Hypervisor {
 export interface HostOptions {
   hasFailover: boolean
   hypervisor: Hypervisor
+  /** Undefined for a pool that records no holders. */
+  pool: ClaimDriver | undefined
   /** Called right before a guest opens its disks. */
   starting(vm: StoredVm): void
 }
 
 /**
- * A simulated service with the product's gate for starts, its recovery of VMs, and its discarding of lost ones. The
+ * A simulated service with the product's gate for starts, its claims, its recovery of VMs, and its discarding of lost ones. The
  * hypervisor, the choice of hosts, and the loop that asks the gate are stand-ins.
  */
-export async function startHost(machine: Machine, { hasFailover, hypervisor, starting }: HostOptions) {
-  const service = await startService(machine)
+export async function startHost(machine: Machine, { hasFailover, hypervisor, pool, starting }: HostOptions) {
+  const service = await startService(machine, (hostId): Promise<Rescue> => recovery.planRescue(hostId, false))
   const { core, cluster } = service
   const { running } = hypervisor
   const records = vmRecords(core)
   await records.load(core.workers.signal)
+  const { pools, volumes } = storageRecords(core)
+  await volumes.load(core.workers.signal)
+  const self = () => {
+    const generation = service.generation() ?? 0
+    return { hostId: machine.id, hostName: machine.name, clusterId: service.actions.clusterId(), generation }
+  }
+  const claims = createClaims({ core, volumes, driverOf: () => pool, self })
   const members = async () => (await cluster.get()).members
   const online = async () => (await members()).filter(({ status }) => status === 'online')
   const context = {
     core,
     records,
+    claims,
     isSuperseded: cluster.isSuperseded,
     snapshotsOf: () => [],
     protection: { activeGeneration: () => (hasFailover ? service.generation() : undefined) },
@@ -68,6 +80,7 @@ export async function startHost(machine: Machine, { hasFailover, hypervisor, sta
   const gate = createPowerStates(context)
   const leftovers = createLeftovers(context)
   const reassignment = createReassignment(context, firmware)
+  const recovery = createVmRecovery(context, { reassignment, leftovers, firmware })
   const migrations = migrationStore(core)
   const own = () => [...records.all()].filter(core.owns)
 
@@ -83,13 +96,16 @@ export async function startHost(machine: Machine, { hasFailover, hypervisor, sta
   }
   const locked = (id: string, work: (vm: StoredVm) => Promise<unknown>) =>
     exclusively(id, () => work(records.known(id)))
-  const start = (id: string, isByUser: boolean) => {
+  const start = (id: string, isManual: boolean) => {
     const run = async () => {
       const guest = { ...records.known(id) }
       starting(guest)
       running.set(id, guest)
     }
-    return locked(id, async vm => running.has(id) || vm.phase !== 'ready' || (await gate.starting(id, run, isByUser)))
+    return locked(
+      id,
+      async vm => running.has(id) || vm.phase !== 'ready' || (await gate.starting(id, run, { isManual })),
+    )
   }
   /** As in the product, only an acknowledged `deleting` leads here: a commit without a response can take effect later. */
   const finishDeletion = async (vm: StoredVm) => {
@@ -114,6 +130,8 @@ export async function startHost(machine: Machine, { hasFailover, hypervisor, sta
   }
   const timing = { everyMs: ROUND_MS, retryMs: ROUND_MS, maxRetryMs: ROUND_MS, atOnce: true }
   core.workers.add('leftovers', { title: 'Discarding VMs', ...timing, run: leftovers.discardNoted })
+  const updateClaims = async () => await oneByOne(await pools.ids(), claims.update)
+  core.workers.add('claims', { title: 'Claiming volumes', ...timing, run: updateClaims })
   core.workers.add('starts', { title: 'Starting VMs', ...timing, run: () => oneByOne(own(), advance) })
 
   return {
@@ -129,9 +147,10 @@ export async function startHost(machine: Machine, { hasFailover, hypervisor, sta
     /** The administrator does not overrule a host that waits. */
     start: async (id: string) =>
       (await gate.mayAutostart(id)) !== 'later' && (await start(id, service.actions.isMember())),
-    pools: openKind(core, poolKind),
-    volumes: openKind(core, volumeKind),
-    recovery: createVmRecovery(context, { reassignment, leftovers, firmware }),
+    pools,
+    volumes,
+    claims,
+    recovery,
   }
 }
 export type Host = Awaited<ReturnType<typeof startHost>>

@@ -6,41 +6,35 @@ import { NOTICED_MS } from '../host.ts'
 import type { Machine } from '../machines.ts'
 import { randomFrom } from '../random.ts'
 import { createSite, type Site } from '../site.ts'
-import { createAdministrator, laterVoters, volumeIdsOf } from './administrator.ts'
+import { createAdministrator, volumeIdsOf } from './administrator.ts'
 import { createDecisions } from './decisions.ts'
 import { type Host, type Hypervisor, startHost } from './host.ts'
+import { simulatedClaims } from './pool.ts'
 
 const STEPS = 24
 /** Time for a host to stop a VM that it has lost. */
 const DISCARD_MS = 30_000
-/** A question that was sent during this time after a boot may have found no etcd. */
-const BOOT_MS = 5_000
 const SETTLE_MS = 300_000
+const REPEAT_MS = 40_000
 
 /**
  * A cluster with VMs in a shared pool, whose hosts fail and boot in any order, while an administrator forces quorum,
  * recovers VMs, removes hosts and changes VMs. Rejects when a disk has two writers, a running VM is missing from the
- * inventory, or a decision is undone without an alert.
+ * inventory, or a decision is undone without an alert. With `WITHOUT_CLAIMS=1` the pool records no holders, and some
+ * seeds fail.
  */
 export async function randomRun(seed: number, directory: string, trace: (text: string) => void): Promise<void> {
   const random = randomFrom(seed)
   const hasFailover = random.oneIn(2)
   const hypervisors = new Map<Machine, Hypervisor>()
   const decisions = createDecisions()
-  /** Guests that a former quorum has started while the forced one was out of its reach. The manual warns of this. */
-  const unaware = new WeakSet<StoredVm>()
+  const pool = process.env.WITHOUT_CLAIMS === undefined ? simulatedClaims(random) : undefined
 
   const starting = (machine: Machine, vm: StoredVm) => {
-    const host = services.get(machine)
-    const later = laterVoters(host)
-    const canAsk = later.some(
-      each => each.runsEtcd && elapsed() - each.changedAt > BOOT_MS && host?.cluster.isMember(each.id),
-    )
-    if (later.length > 0 && !canAsk && host?.actions.writable() === true) unaware.add(vm)
-    site.say(`${machine.name} runs ${vm.name}${unaware.has(vm) ? ', unaware of a forced quorum' : ''}`)
+    site.say(`${machine.name} runs ${vm.name}`)
     for (const [{ name }, { running }] of hypervisors)
       for (const other of running.values())
-        if (volumeIdsOf(other).some(id => volumeIdsOf(vm).includes(id)) && !unaware.has(other) && !unaware.has(vm))
+        if (volumeIdsOf(other).some(id => volumeIdsOf(vm).includes(id)))
           site.fail(`${vm.name} on ${machine.name} and ${other.name} on ${name} write to the same disk`)
   }
   const site: Site<Host> = createSite({
@@ -51,7 +45,7 @@ export async function randomRun(seed: number, directory: string, trace: (text: s
     async startService(machine) {
       const hypervisor = hypervisors.get(machine) ?? { running: new Map() }
       hypervisors.set(machine, hypervisor)
-      const host = await startHost(machine, { hasFailover, hypervisor, starting: vm => starting(machine, vm) })
+      const host = await startHost(machine, { hasFailover, hypervisor, pool, starting: vm => starting(machine, vm) })
       const { store, workers, log } = host.core
       await openRecords(store, conflictRecord).follow(decisions.release, { signal: workers.signal, log })
       return host
@@ -104,7 +98,7 @@ export async function randomRun(seed: number, directory: string, trace: (text: s
     return host.actions.writable() === true ? 400 : 5_000
   }
 
-  /** Undefined when all hosts have arrived, and the latest cluster has every decision. */
+  /** Undefined when all hosts have arrived, and the latest cluster has every decision and can start its VMs. */
   const trouble = (): string | undefined => {
     if (services.size < machines.length) return 'a host does not start'
     if (missingSince.size > 0) return 'a running VM is not listed'
@@ -113,7 +107,10 @@ export async function randomRun(seed: number, directory: string, trace: (text: s
     if (latest === undefined) return undefined
     const late = members.find(each => each.cluster.isMember(latest.machine.id) && each.group() !== latest.group())
     if (late !== undefined) return `${late.machine.name} does not follow`
-    return decisions.undoneIn(latest.records)[0]?.reason
+    const lockedOut = members
+      .filter(each => each.group() === latest.group())
+      .flatMap(({ own, claims }) => own().flatMap(volumeIdsOf).map(claims.knownRefusal))
+    return lockedOut.find(Boolean) ?? decisions.undoneIn(latest.records)[0]?.reason
   }
 
   try {
@@ -123,9 +120,14 @@ export async function randomRun(seed: number, directory: string, trace: (text: s
       await pass(20 + (random.oneIn(4) ? random.below(takesMs) : takesMs))
     }
     const until = elapsed() + SETTLE_MS
+    let repeatsAt = elapsed() + SETTLE_MS / 2
     for (let calm = 0; calm < 2; calm = trouble() === undefined ? calm + 1 : 0) {
       if (elapsed() > until) throw new Error(trouble())
       machines.forEach(boot)
+      if (elapsed() > repeatsAt) {
+        repeatsAt = elapsed() + REPEAT_MS
+        administrator.finishForcing()
+      }
       await pass(5_000)
     }
   } finally {
