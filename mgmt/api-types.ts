@@ -4114,6 +4114,13 @@ export type NetworkAdapter = {
     address: string
     reason: string
   }> | undefined
+  /** true when it has that exception: by its setting, or because it is from an earlier version */
+  allowsMacSpoofing?: boolean | undefined
+  /** what its guest was not allowed to use in the last five minutes; absent when there is none */
+  blockedAddresses?: Array<{
+    address: string
+    reason: string
+  }> | undefined
   securityGroupIds: string[]
   connected: boolean
   /** whether its VM is; null when that is unknown */
@@ -4314,6 +4321,8 @@ export type NewNic = {
   addresses?: string[] | undefined
   /** the IPv4 address that DHCP assigns to it in an overlay network; the first free one when absent */
   fixedAddress?: string | undefined
+  /** its guest can use further MAC addresses, and advertise IPv6 routes in an overlay network. It can never use the addresses of another project */
+  allowMacSpoofing?: boolean | undefined
   /** the slot after which Linux names the interface, such as 192 for ens192; only an import sets it */
   pciSlot?: number | undefined
 }
@@ -5070,6 +5079,8 @@ export type ProjectConfig = {
   networkIds: string[]
   /** images of other projects that are shared with the project */
   imageIds: string[]
+  /** the private subnets and addresses that its VMs reach through the NAT of a host. When absent: none, but all for a project of an earlier version */
+  reachableSubnets?: string[] | undefined
   /** apply to each disk of its VMs, unless that has lower ones; an empty object removes them */
   diskLimits?: DiskLimits | undefined
   /** members can also raise and remove the limits that an administrator has set for a VM or a disk */
@@ -5087,6 +5098,8 @@ export type ProjectCreate = {
   networkIds?: string[] | undefined
   /** images of other projects that are shared with the project */
   imageIds?: string[] | undefined
+  /** the private subnets and addresses that its VMs reach through the NAT of a host. When absent: none, but all for a project of an earlier version */
+  reachableSubnets?: string[] | undefined
   /** apply to each disk of its VMs, unless that has lower ones; an empty object removes them */
   diskLimits?: DiskLimits | undefined
   /** members can also raise and remove the limits that an administrator has set for a VM or a disk */
@@ -5142,6 +5155,8 @@ export type ProjectUpdate = {
   networkIds?: string[] | undefined
   /** images of other projects that are shared with the project */
   imageIds?: string[] | undefined
+  /** the private subnets and addresses that its VMs reach through the NAT of a host. When absent: none, but all for a project of an earlier version */
+  reachableSubnets?: string[] | undefined
   /** apply to each disk of its VMs, unless that has lower ones; an empty object removes them */
   diskLimits?: DiskLimits | undefined
   /** members can also raise and remove the limits that an administrator has set for a VM or a disk */
@@ -8343,6 +8358,8 @@ export type VmNicEntry = {
   /** IP addresses and subnets by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
   addresses?: string[] | undefined
   fixedAddress?: string | null | undefined
+  /** its guest can use further MAC addresses, and advertise IPv6 routes in an overlay network. It can never use the addresses of another project */
+  allowMacSpoofing?: boolean | undefined
   /** the slot after which Linux names the interface, such as 192 for ens192; only an import sets it */
   pciSlot?: number | undefined
 }
@@ -8356,6 +8373,8 @@ export type VmNicUpdate = {
   /** IP addresses and subnets by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
   addresses?: string[] | undefined
   fixedAddress?: string | null | undefined
+  /** its guest can use further MAC addresses, and advertise IPv6 routes in an overlay network. It can never use the addresses of another project */
+  allowMacSpoofing?: boolean | undefined
   /** changed by the next start */
   model?: NicModel | undefined
 }
@@ -8458,6 +8477,8 @@ export type VmPreview = {
       addresses?: string[] | undefined
       /** the IPv4 address that DHCP assigns to it in an overlay network; the first free one when absent */
       fixedAddress?: string | undefined
+      /** its guest can use further MAC addresses, and advertise IPv6 routes in an overlay network. It can never use the addresses of another project */
+      allowMacSpoofing?: boolean | undefined
       /** the slot after which Linux names the interface, such as 192 for ens192; only an import sets it */
       pciSlot?: number | undefined
     }>
@@ -8707,6 +8728,8 @@ export type VmShownNic = {
   addresses?: string[] | undefined
   /** the IPv4 address that DHCP assigns to it in an overlay network; the first free one when absent */
   fixedAddress?: string | undefined
+  /** its guest can use further MAC addresses, and advertise IPv6 routes in an overlay network. It can never use the addresses of another project */
+  allowMacSpoofing?: boolean | undefined
   /** the slot after which Linux names the interface, such as 192 for ens192; only an import sets it */
   pciSlot?: number | undefined
 }

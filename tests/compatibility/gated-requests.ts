@@ -13,7 +13,9 @@ interface Request {
 }
 
 /** One request for each place where a setting of feature level 5 can be given. They can change what `populate` has stored. */
-async function requestsOfLevel5(_api: ApiClient, _vmName: string): Promise<Request[]> {
+async function requestsOfLevel5(api: ApiClient, vmName: string): Promise<Request[]> {
+  const vm = `/vms/${await idOf(api, '/vms', vmName)}`
+  const [nic] = (await api.get<Vm>(`/api/v1${vm}`)).config.nics
   const inDefault = { name: 'in-default', tags: ['unused'], tagProjects: { projectIds: ['default'] } }
   return [
     { method: 'POST', path: '/cluster/rolling-restart', body: { force: true }, onlyRefused: true },
@@ -23,6 +25,9 @@ async function requestsOfLevel5(_api: ApiClient, _vmName: string): Promise<Reque
       path: '/alert-rules',
       body: { ...inDefault, target: 'vms', metric: 'cpuPercent', threshold: 99 },
     },
+    { method: 'PATCH', path: `${vm}/nics/${nic?.id}`, body: { allowMacSpoofing: false } },
+    { method: 'POST', path: `${vm}/nics`, body: { networkId: nic?.networkId, allowMacSpoofing: true } },
+    { method: 'POST', path: '/projects', body: { name: 'with-reach', reachableSubnets: ['192.168.10.0/24'] } },
   ]
 }
 

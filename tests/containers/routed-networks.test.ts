@@ -33,6 +33,16 @@ onContainers('two hosts with a router', { name: 'routed', tolerated: [FLOWS_AT_E
     await eventually(() => site.inGuest('web', 'nslookup -type=a app.internal 10.90.1.1')).toContain(`Address: ${APP}`)
   })
 
+  it('block a MAC address that an adapter does not have, and show it', async () => {
+    const { id, mac } = site.vmOf('app').config.nics[0] ?? expect.fail('app has no network adapter')
+    const address = '52:54:00:bb:00:01'
+    await site.inGuest(
+      'app',
+      `ip link set eth0 address ${address}; ping -c 1 -W 1 ${WEB}; ip link set eth0 address ${mac}`,
+    )
+    await eventually(() => hosts.list(`network-adapters?id=${id}`)).toMatchObject([{ blockedAddresses: [{ address }] }])
+  })
+
   it('let clients reach a floating address and a forwarded port', async () => {
     await site.change({
       uplink: UPLINK,

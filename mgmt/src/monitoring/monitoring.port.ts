@@ -21,6 +21,7 @@ import type { Alert } from '../model/alerts/alert.schema.ts'
 import type { NotificationChannel } from '../model/alerts/channel.schema.ts'
 import type { PowerState, Vm } from '../model/vms/vm.schema.ts'
 import type { HostNetworkState } from '../network/host-networks/host-network.schema.ts'
+import type { IsolationFindings } from '../network/isolation/findings.rules.ts'
 import type { Network } from '../network/network.schema.ts'
 import type { Router } from '../network/routers/router.schema.ts'
 import type { Site } from '../sites/site.schema.ts'
@@ -81,6 +82,10 @@ export interface MonitoringPort {
   /** As this host sees them. */
   networks(): Promise<Network[]>
   routers(): Promise<Router[]>
+  /** Undefined while no guest of this host has a network. */
+  isolation(): Promise<IsolationFindings | undefined>
+  /** Those that still reach all private networks. */
+  undecidedProjects(): readonly { id: string; name: string }[]
   /** Undefined before the first check. Rejects when the last one has failed. */
   hostNetworks(hostId: string): Promise<HostNetworkState | undefined>
   pools(): Promise<Pool[]>

@@ -54,6 +54,8 @@ export const monitoringPort = (
   },
   networks: async () => (await features().networks.service.list()).map(features().networks.service.view),
   routers: () => features().routers.service.list(),
+  isolation: () => features().networks.service.isolation.findings(),
+  undecidedProjects: () => features().networks.service.isolation.undecidedProjects(),
   hostNetworks: async hostId => features().hostNetworks.service.currentState(hostId),
   pools: async () => await features().storage.service.pools.list(),
   poolTrend: poolId => features().insights.service.trend(poolId),

@@ -1,5 +1,8 @@
 import { join } from 'node:path'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
+import { createOvsIsolation } from './isolation/isolation.driver.ovs.ts'
+import { createSimIsolation } from './isolation/isolation.driver.sim.ts'
+import { createIsolation, type Isolation } from './isolation/isolation.service.ts'
 import { createOvsNetworks } from './network.driver.ovs.ts'
 import { networkRestorer } from './network.restore.ts'
 import { networkRoutes } from './network.routes.ts'
@@ -9,17 +12,34 @@ import { createSimOverlay } from './overlay/overlay.driver.sim.ts'
 
 export { createSimNetworks } from './network.driver.sim.ts'
 
-export function networksFeature({ core, config, sim }: FeatureContext, ports: Ports): Feature<NetworkService> {
+export type IsolatedNetworks = NetworkService & { readonly isolation: Isolation }
+
+export function networksFeature({ core, config, sim }: FeatureContext, ports: Ports): Feature<IsolatedNetworks> {
   const { uplinkBridge, runDir, stateDir } = config
   const dhcpDir = join(runDir, 'dhcp')
   const driver = sim?.networks ?? createOvsNetworks({ uplinkBridge, dhcpDir, leaseDir: join(stateDir, 'dhcp') })
   const overlay = sim ? createSimOverlay() : createOvnOverlay({ stateDir, runDir, dhcpDir })
-  const service = createNetworkService(core, { networks: driver, overlay }, ports)
+  const networks = createNetworkService(core, { networks: driver, overlay }, ports)
+  const isolation = createIsolation(core, sim ? createSimIsolation() : createOvsIsolation(), {
+    ...networks,
+    uplinkBridge: driver.uplinkBridge,
+  })
+  const service: IsolatedNetworks = {
+    ...networks,
+    isolation,
+    checkAddresses(adapter, vm) {
+      networks.checkAddresses(adapter, vm)
+      isolation.checkAddresses(adapter, vm)
+    },
+    async awaitConnected(adapters) {
+      await Promise.all([networks.awaitConnected(adapters), adapters.length > 0 && isolation.awaitChecked()])
+    },
+  }
   return {
     service,
     routes: [networkRoutes(service)],
     restorers: [networkRestorer(core, service)],
-    background: { networks: service },
+    background: { networks: service, isolation },
     withoutHost: { networks: service.ofUnreachableHost },
     checks: { networks: () => driver.check() },
     supportData: { networks: () => service.list() },

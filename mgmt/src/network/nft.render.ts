@@ -12,14 +12,29 @@ interface Nat {
 const services = ({ bridge, config }: Nat): string[] => {
   const dns = `iifname "${bridge}" ip daddr ${gatewayOf(config)} meta l4proto { tcp, udp } th dport 53 accept`
   return [
-    ...(config.dhcp === null ? [] : [`iifname "${bridge}" udp dport 67 accept`]),
+    ...(config.dhcp === null ? [] : [`iifname "${bridge}" udp dport 67 goto dhcp`]),
     ...(servesDns(config) ? [dns] : []),
   ]
 }
 
+/** Offsets in bits: of the sender in an Ethernet frame, and of the client's address in a datagram of DHCP. */
+const [SENDER_BIT, CLIENT_BIT] = [48, 288]
+
+/**
+ * A guest only speaks for its own MAC address. Otherwise it could release the lease of another, and then own its address.
+ * nftables cannot compare two fields, but it can look up pairs of their digits.
+ */
+const DHCP_RULES = [
+  ...Array.from({ length: 12 }, (_, digit) => {
+    const pair = `@ll,${SENDER_BIT + 4 * digit},4 . @th,${CLIENT_BIT + 4 * digit},4`
+    return `${pair} != { ${Array.from({ length: 16 }, (_, value) => `${value} . ${value}`).join(', ')} } drop`
+  }),
+  'accept',
+]
+
 const input = (nat: Nat): string[] => [
-  `iifname "${nat.bridge}" ct state established,related accept`,
   ...services(nat),
+  `iifname "${nat.bridge}" ct state established,related accept`,
   `iifname "${nat.bridge}" ip daddr ${gatewayOf(nat.config)} icmp type echo-request accept`,
   // Drops everything else from guests to the host, above all to its management.
   `iifname "${nat.bridge}" drop`,
@@ -47,6 +62,8 @@ const forward = ({ bridge, config }: Nat, uplink: string): string[] => [
   `oifname "${bridge}" drop`,
 ]
 
+export const setOf = (values: readonly string[]): string => `{ ${[...new Set(values)].join(', ')} }`
+
 export const chain = (name: string, hook: string, rules: readonly string[]): string =>
   [`  chain ${name} {`, `    ${hook}`, ...rules.map(rule => `    ${rule}`), '  }'].join('\n')
 
@@ -65,6 +82,7 @@ export function renderFilter(specs: readonly NetworkSpec[], uplink: string): str
   })
   const masquerade = ({ bridge, config }: Nat) => `ip saddr ${config.subnet} oifname != "${bridge}" masquerade`
   return table(TABLE, [
+    chain('dhcp', '', DHCP_RULES),
     chain('input', 'type filter hook input priority filter; policy accept;', nats.flatMap(input)),
     chain(
       'forward',

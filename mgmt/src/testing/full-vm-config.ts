@@ -85,6 +85,7 @@ export function fullVmConfig(given: FullVmReferences = {}): FullVmConfig {
         connected: false,
         addresses: ['192.0.2.20'],
         fixedAddress: '192.0.2.20',
+        allowMacSpoofing: true,
         pciSlot: 192,
       },
     ],

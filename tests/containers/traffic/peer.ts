@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { EventEmitter, once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import type { Vm } from '../../../mgmt/src/model/vms/vm.schema.ts'
@@ -15,6 +15,7 @@ import type { Commands } from './peer.child.ts'
  */
 export function startPeer(name: string, address: string) {
   const namespace = join(SHARED, `${name}.net`)
+  mkdirSync(SHARED, { recursive: true })
   writeFileSync(namespace, '')
   execFileSync('unshare', [`--net=${namespace}`, 'ip', 'link', 'set', 'lo', 'up'])
   const program = [process.execPath, inRepo('tests/containers/traffic/peer.child.ts'), name]

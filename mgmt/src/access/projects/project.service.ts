@@ -17,6 +17,7 @@ export const createProjectService = (core: Core, inventory: Inventory) =>
     async check({ id, config }, before) {
       const problem = burstProblem(config.diskLimits ?? {})
       if (problem !== undefined) throw invalidField('diskLimits', problem)
+      if (config.reachableSubnets !== undefined) core.level.require(5, 'Setting the reachable subnets of a project')
       // A network stays shared while the project uses it: its VMs would remain connected.
       for (const networkId of new Set(before?.config.networkIds).difference(new Set(config.networkIds))) {
         const network = await inventory.read(networkId)

@@ -96,6 +96,7 @@ it('a failover and its failback bring back every setting', async () => {
     'high CPU priority': ['cpuPriority'],
     'huge pages': ['hugePages'],
     'minimum memory': ['minMemoryMiB'],
+    'MAC spoofing': ['nics.0.allowMacSpoofing'],
   }
   expect((await dr.api.get('/recovery-plans/full')).state.vms[0].preview.leftBehind).toEqual(Object.keys(leftBehind))
   await done(dr, '/standby-vms/full/actions/fail-over', { start: false, keepPoints: false })

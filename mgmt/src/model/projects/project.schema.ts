@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Cidr4 } from '../../core/api/address.schema.ts'
 import { Description, Id, Name, Timestamp } from '../../core/api/common.schema.ts'
+import { isAddress, isSubnet, normalCidr } from '../../core/lib/ip.ts'
 import { DiskLimits } from '../hardware/hardware.schema.ts'
 
 const shared = (what: string) =>
@@ -8,6 +9,12 @@ const shared = (what: string) =>
     .array(Id)
     .max(500)
     .meta({ description: `${what} that are shared with the project` })
+
+const ReachableSubnet = z
+  .string()
+  .max(64)
+  .overwrite(text => normalCidr(text) ?? text)
+  .refine(text => isSubnet(text) || isAddress(text), 'enter an IPv4 subnet or address, such as 192.168.10.0/24')
 
 export const ProjectConfig = z.strictObject({
   description: Description,
@@ -17,6 +24,10 @@ export const ProjectConfig = z.strictObject({
   poolIds: shared('pools'),
   networkIds: shared('networks of other projects'),
   imageIds: shared('images of other projects'),
+  reachableSubnets: z.array(ReachableSubnet).max(100).optional().meta({
+    description:
+      'the private subnets and addresses that its VMs reach through the NAT of a host. When absent: none, but all for a project of an earlier version',
+  }),
   diskLimits: DiskLimits.optional().meta({
     description: 'apply to each disk of its VMs, unless that has lower ones; an empty object removes them',
   }),
@@ -35,7 +46,8 @@ export const Project = z.strictObject({
 })
 export type Project = z.infer<typeof Project>
 
-const { addressRange, poolIds, networkIds, imageIds, diskLimits, membersRaiseLimits } = ProjectConfig.shape
+const { addressRange, poolIds, networkIds, imageIds, reachableSubnets, diskLimits, membersRaiseLimits } =
+  ProjectConfig.shape
 export const ProjectCreate = z.strictObject({
   name: Name,
   description: Description.default(''),
@@ -43,6 +55,7 @@ export const ProjectCreate = z.strictObject({
   poolIds: poolIds.default([]),
   networkIds: networkIds.default([]),
   imageIds: imageIds.default([]),
+  reachableSubnets,
   diskLimits,
   membersRaiseLimits,
 })

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { AdapterAddress, DeclaredAddress, UnicastMac } from '../../core/api/address.schema.ts'
 import { Id, Name } from '../../core/api/common.schema.ts'
-import { lowerOnly, open, readOnly, refersTo } from '../../core/api/field-marks.ts'
+import { adminOnly, lowerOnly, open, readOnly, refersTo } from '../../core/api/field-marks.ts'
 import { DiskLimits, StoredDiskLimits } from '../hardware/hardware.schema.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { lowestDiskLimits } from '../hardware/lowest-limits.rules.ts'
@@ -133,6 +133,11 @@ const FixedAddress = AdapterAddress.meta({
   description: 'the IPv4 address that DHCP assigns to it in an overlay network; the first free one when absent',
 })
 
+const AllowMacSpoofing = adminOnly(z.boolean().optional(), { restricts: value => value === false }).meta({
+  description:
+    'its guest can use further MAC addresses, and advertise IPv6 routes in an overlay network. It can never use the addresses of another project',
+})
+
 /** A network adapter as it is stored. */
 export const VmNic = z.strictObject({
   id: refersTo('nics', Id),
@@ -143,6 +148,7 @@ export const VmNic = z.strictObject({
   connected: open(z.boolean().optional()).meta({ description: 'false when its cable is unplugged' }),
   addresses: open(Addresses).optional(),
   fixedAddress: open(FixedAddress).optional(),
+  allowMacSpoofing: AllowMacSpoofing,
   pciSlot: PciSlot,
 })
 export type VmNic = z.infer<typeof VmNic>
@@ -158,6 +164,7 @@ export const NewNic = z.strictObject({
   connected: VmNic.shape.connected,
   addresses: VmNic.shape.addresses,
   fixedAddress: VmNic.shape.fixedAddress,
+  allowMacSpoofing: AllowMacSpoofing,
   pciSlot: PciSlot,
 })
 export type NewNic = z.infer<typeof NewNic>
@@ -169,6 +176,7 @@ export const VmNicUpdate = z.strictObject({
   connected: open(z.boolean().optional()),
   addresses: VmNic.shape.addresses,
   fixedAddress: open(FixedAddress).nullish(),
+  allowMacSpoofing: AllowMacSpoofing,
   model: open(NicModel).optional().meta({ description: 'changed by the next start' }),
 })
 export type VmNicUpdate = z.infer<typeof VmNicUpdate>

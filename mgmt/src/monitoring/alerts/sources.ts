@@ -20,6 +20,7 @@ import {
   storageFencingProblems,
 } from './high-availability.rules.ts'
 import { clockJumpProblems, damageProblem, shortageProblems } from './host-state.rules.ts'
+import { isolationProblems, reachProblem } from './isolation.rules.ts'
 import { keyProblems } from './keys.rules.ts'
 import { isLost, lostPoolProblem } from './lost-pool.rules.ts'
 import { memoryProblems } from './memory.rules.ts'
@@ -173,6 +174,11 @@ export function ownSources(
       every: 0,
       check: async () => problems.networkProblems(host, await port.networks()),
     },
+    'guest traffic': {
+      kinds: ['service'],
+      every: MINUTE / 2,
+      check: async () => isolationProblems(host, await port.isolation()),
+    },
     'host networks': {
       kinds: ['service'],
       every: 0,
@@ -273,6 +279,7 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       every: MINUTE / 4,
       check: async () => (await port.routers()).flatMap(routerProblems),
     },
+    projects: { kinds: ['service'], every: MINUTE / 2, check: () => port.undecidedProjects().map(reachProblem) },
     SAML: {
       kinds: ['certificate'],
       every: MINUTE,

@@ -25,6 +25,13 @@ export const NetworkAdapter = z.strictObject({
     .array(z.strictObject({ address: z.string(), reason: z.string() }))
     .optional()
     .meta({ description: 'declared addresses that belong to something else; absent when there are none' }),
+  allowsMacSpoofing: z.boolean().optional().meta({
+    description: 'true when it has that exception: by its setting, or because it is from an earlier version',
+  }),
+  blockedAddresses: z
+    .array(z.strictObject({ address: z.string(), reason: z.string() }))
+    .optional()
+    .meta({ description: 'what its guest was not allowed to use in the last five minutes; absent when there is none' }),
   securityGroupIds: z.array(Id),
   connected: z.boolean(),
   running: z.boolean().nullable().meta({ description: 'whether its VM is; null when that is unknown' }),

@@ -29,6 +29,8 @@ export interface Scene {
   readonly infrastructure: { readonly members: readonly string[]; readonly storage: readonly string[] }
   /** The subnets that hosts reach through host networks, and do not forward to. */
   readonly hostSubnets: readonly string[]
+  /** Whether the project of an adapter must not reach this address through the host. */
+  isOutOfReach(adapterId: string, address: string, isDns: boolean): boolean
   /** Whether the tunnel between two hosts is known to be down. */
   isCutOff(hostId: string, otherId: string): boolean
 }

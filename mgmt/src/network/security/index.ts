@@ -1,6 +1,6 @@
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
-import type { NetworkService } from '../network.service.ts'
+import type { IsolatedNetworks } from '../index.ts'
 import { createOvnFilter } from './filter.driver.ovn.ts'
 import { createSimFilter } from './filter.driver.sim.ts'
 import { securityRoutes } from './security.routes.ts'
@@ -14,7 +14,7 @@ import { SecurityGroupCreate, SecurityGroupUpdate } from './security-input.schem
 export function securityGroupsFeature(
   { core, sim }: FeatureContext,
   ports: Ports,
-  networks: NetworkService,
+  networks: IsolatedNetworks,
 ): Feature<SecurityService> {
   const { checkDeletion, ...groups } = createSecurityGroupService(core)
   const service = createSecurityService(core, sim ? createSimFilter() : createOvnFilter(), networks, ports)

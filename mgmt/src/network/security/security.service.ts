@@ -3,6 +3,7 @@ import type { Core } from '../../core/api/ports.ts'
 import type { HostStatePort } from '../../host/overview/host.port.ts'
 import type { GuestPort } from '../../vms/vm.port.ts'
 import type { HostNetworkPort } from '../host-networks/host-network.port.ts'
+import type { Isolation } from '../isolation/isolation.service.ts'
 import type { NetworkService } from '../network.service.ts'
 import { networkRecords } from '../network.store.ts'
 import { overlayStore } from '../overlay/overlay.store.ts'
@@ -40,7 +41,7 @@ const tupleOf = ({ protocol, source, sourcePort, destination, port }: OpenConnec
 export function createSecurityService(
   core: Core,
   driver: FilterDriver,
-  networks: Pick<NetworkService, 'ovn' | 'view' | 'list' | 'infrastructure'>,
+  networks: Pick<NetworkService, 'ovn' | 'view' | 'list' | 'infrastructure'> & { readonly isolation: Isolation },
   ports: {
     readonly guests: Pick<GuestPort, 'running'>
     readonly routing: RoutingPort
@@ -67,6 +68,8 @@ export function createSecurityService(
       )
       const states = await driver.portStates(adapters.filter(core.owns).map(({ mac }) => mac))
       const isOutdated = networks.ovn.policyTrouble() !== undefined
+      const exempt = await networks.isolation.exemptAdapterIds()
+      const blocked = Map.groupBy(await networks.isolation.blocked(), ({ adapterId }) => adapterId)
       return adapters.map(adapter => {
         const { id, vmId, vmName, hostId, networkId, mac, connected, ignored = [] } = adapter
         const [own, config, isHere] = [groupsOf(groups, adapter), configs.get(networkId), core.owns(adapter)]
@@ -82,6 +85,10 @@ export function createSecurityService(
           addresses: addressesOf(adapter, networks.ovn.leasedTo),
           ...(ignored.length > 0 && {
             ignoredAddresses: ignored.map(({ address, owner }) => ({ address, reason: `It belongs to ${owner}.` })),
+          }),
+          ...(exempt.has(id) && { allowsMacSpoofing: true }),
+          ...(blocked.has(id) && {
+            blockedAddresses: blocked.get(id)?.map(({ address, reason }) => ({ address, reason })),
           }),
           securityGroupIds: own.map(group => group.id),
           running: isHere ? (running?.has(vmId) ?? null) : null,
@@ -132,6 +139,7 @@ export function createSecurityService(
         // A standalone host is not a member.
         infrastructure: { members: [...members, ...ports.hosts.get(core.hostId).host.state.addresses], storage },
         hostSubnets: ports.hostNetworks.destinations(),
+        isOutOfReach: networks.isolation.isOutOfReach,
         isCutOff: ports.routing.isCutOff,
       }
       return trace({ ...scene, adapters: await withState(scene.adapters, tracedAdapters(scene, query)) }, query)

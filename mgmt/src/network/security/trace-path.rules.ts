@@ -75,7 +75,7 @@ function layer2Hop({ adapters }: Scene, from: End, to: End): Hop | undefined {
 
 /** Why the host does not let a connection out of a private network. */
 function hostRefusal(
-  { infrastructure, hostSubnets, networks }: Scene,
+  { infrastructure, hostSubnets, networks, isOutOfReach }: Scene,
   from: End,
   { address = '' }: End,
   { port }: Packet,
@@ -91,6 +91,8 @@ function hostRefusal(
   if (hostSubnets.some(subnet => isInCidr(address, subnet)))
     return refused('host networks, or the subnets behind their routes')
   if (infrastructure.storage.includes(address) && port !== DNS_PORT) return refused('storage servers')
+  if (from.adapter && isOutOfReach(from.adapter.id, address, port === DNS_PORT))
+    return hop('blocked', `${address} is private, and not among the reachable subnets of the VM's project.`)
   return STORAGE_PORTS.includes(port ?? 0) ? refused('storage ports') : undefined
 }
 

@@ -12,12 +12,13 @@ export interface InterfaceAddress {
   name: string
   /** `192.168.1.5/24` */
   cidr: string
+  mac: string
 }
 
 /** IPv4 addresses of all active interfaces. Cheap, because it starts no process. */
 export function addresses(): InterfaceAddress[] {
   return Object.entries(networkInterfaces()).flatMap(([name, list = []]) =>
-    list.flatMap(({ family, cidr }) => (family === 'IPv4' && cidr !== null ? [{ name, cidr }] : [])),
+    list.flatMap(({ family, cidr, mac }) => (family === 'IPv4' && cidr !== null ? [{ name, cidr, mac }] : [])),
   )
 }
 

@@ -31,6 +31,13 @@ export function listTable(name: string): Promise<string | undefined> {
   return listings(name)
 }
 
+/** The current elements of a set with single values. */
+export async function elementsOf(table: string, set: string): Promise<string[]> {
+  const { stdout } = await exec('nft', ['list', 'set', 'inet', table, set])
+  const elements = /elements = {([^}]*)}/.exec(stdout)?.[1]?.split(',') ?? []
+  return elements.map(element => element.trim().replace(/\s.*/s, '').replaceAll('"', ''))
+}
+
 /** While this runs, `listTable` starts a program only after the packet filter has changed. */
 export async function monitor({ signal, connected }: { signal: AbortSignal; connected(): void }): Promise<void> {
   const child = start('nft', ['monitor'], { signal })

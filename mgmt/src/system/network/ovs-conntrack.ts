@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises'
 import { control } from './ovs-control.ts'
 
 /** The connections that Open vSwitch tracks. */
@@ -72,4 +73,23 @@ export async function flushConnections(match: {
       .flatMap(([field, value]) => (value === undefined ? [] : `${field}=${value}`))
       .join()
   await control('dpctl/flush-conntrack', [format(match.original), format(match.reply)], FLUSH_MS)
+}
+
+/** The kernel's table, which Open vSwitch shares with the packet filter. */
+export async function connectionTable(): Promise<{ count: number; max: number }> {
+  const read = async (name: string) => Number(await readFile(`/proc/sys/net/netfilter/nf_conntrack_${name}`, 'utf8'))
+  return { count: await read('count'), max: await read('max') }
+}
+
+/** Limits the connections in each zone. Those that are open stay. */
+export async function limitZones(limit: number): Promise<void> {
+  await control('dpctl/ct-set-limits', [`default=${limit}`])
+}
+
+export async function zonesAtLimit(zones: readonly number[]): Promise<number[]> {
+  if (zones.length === 0) return []
+  const listing = await control('dpctl/ct-get-limits', [`zone=${zones.join()}`], FLUSH_MS)
+  return [...listing.matchAll(/zone=(\d+),limit=(\d+),count=(\d+)/g)].flatMap(([, zone, limit, count]) =>
+    Number(limit) > 0 && Number(count) >= Number(limit) ? Number(zone) : [],
+  )
 }

@@ -1,7 +1,10 @@
+import { connect } from 'node:net'
 import { z } from 'zod'
 import { databasesAt } from './ovsdb.ts'
 
 /** The ports of all bridges, from the database of Open vSwitch. Values are in the notation of RFC 7047, section 5.1. */
+
+const SOCKET = '/run/openvswitch/db.sock'
 
 /** A set with one element is written as that element. */
 const setOf = <T>(element: z.ZodType<T>) =>
@@ -28,6 +31,7 @@ const TABLES = {
   Interface: z.object({
     _uuid: Uuid,
     name: z.string(),
+    ofport: optional(z.number()),
     mtu_request: optional(z.number()),
     lacp_current: optional(z.boolean()),
     external_ids: Texts,
@@ -43,14 +47,12 @@ const SELECTS = Object.entries(TABLES).map(([table, { shape }]) => ({
 
 /** Starts no process. */
 export async function readPorts() {
-  const [bridges, ports, interfaces] = Rows.parse(
-    await databasesAt('/run/openvswitch/db.sock')('Open_vSwitch', SELECTS),
-  )
+  const [bridges, ports, interfaces] = Rows.parse(await databasesAt(SOCKET)('Open_vSwitch', SELECTS))
   const bridgeOf = new Map(bridges.flatMap(({ name, ports: ids }) => ids.map(id => [id, name] as const)))
   const interfaceOf = new Map(
-    interfaces.map(({ _uuid, name, mtu_request, lacp_current, external_ids }) => [
+    interfaces.map(({ _uuid, name, ofport, mtu_request, lacp_current, external_ids }) => [
       _uuid,
-      { name, mtuRequest: mtu_request, hasLacpPartner: lacp_current, externalIds: external_ids },
+      { name, number: ofport, mtuRequest: mtu_request, hasLacpPartner: lacp_current, externalIds: external_ids },
     ]),
   )
   return ports.map(port => ({
@@ -61,4 +63,16 @@ export async function readPorts() {
     otherConfig: port.other_config,
     interfaces: port.interfaces.flatMap(id => interfaceOf.get(id) ?? []),
   }))
+}
+
+/** Calls `changed` at first, and whenever a port gets or loses its number in OpenFlow or its VLAN, until the database closes. */
+export async function watchPorts(
+  changed: () => void,
+  { signal, connected }: { signal: AbortSignal; connected(): void },
+): Promise<void> {
+  const socket = connect({ path: SOCKET, signal })
+  const tables = { Interface: { columns: ['ofport'] }, Port: { columns: ['tag'] } }
+  socket.write(JSON.stringify({ id: 0, method: 'monitor', params: ['Open_vSwitch', null, tables] }))
+  socket.once('data', connected)
+  for await (const _ of socket) changed()
 }

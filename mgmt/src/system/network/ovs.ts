@@ -45,6 +45,17 @@ export async function addFlows(bridge: string, flows: readonly string[]): Promis
   await exec('ovs-ofctl', [WAIT, 'add-flows', bridge, '-'], { input: `${flows.join('\n')}\n` })
 }
 
+/** Replaces the flows that `match` selects, atomically. */
+export async function replaceFlows(bridge: string, match: string, flows: readonly string[]): Promise<void> {
+  const input = [`delete ${match}`, ...flows.map(flow => `add ${flow}`), ''].join('\n')
+  await exec('ovs-ofctl', [WAIT, '--bundle', '--no-names', 'add-flows', bridge, '-'], { input })
+}
+
+export async function flowsInTable(bridge: string, table: number): Promise<string[]> {
+  const args = [WAIT, '--no-names', '--no-stats', 'dump-flows', bridge, `table=${table}`]
+  return (await exec('ovs-ofctl', args)).stdout.split('\n')
+}
+
 /** Without a `match`, all of them. */
 export async function deleteFlows(bridge: string, match?: string): Promise<void> {
   await exec('ovs-ofctl', [WAIT, 'del-flows', bridge, ...(match === undefined ? [] : [match])])

@@ -79,6 +79,7 @@ async function leftBehindBy(store: Store, vm: Vm): Promise<string[]> {
     vm.config.cpuPriority === 'high' && 'high CPU priority',
     vm.config.hugePages && 'huge pages',
     vm.config.minMemoryMiB && 'minimum memory',
+    vm.config.nics.some(nic => nic.allowMacSpoofing) && 'MAC spoofing',
   ]
   return [...new Set([...titles, ...settings.filter(each => typeof each === 'string')])]
     .slice(0, MAX_LEFT_BEHIND)

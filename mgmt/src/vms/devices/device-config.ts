@@ -73,14 +73,17 @@ export async function checkNewDisk({ checks, tools }: Pick<VmContext, 'checks' |
     : await checks.diskImage(sourceImageId, sizeGiB)
 }
 
+const SPOOFING = 'Allowing or forbidding MAC spoofing'
+
 /** Validates a network adapter to add beside `others` of the same request, and returns its stored form. */
 export async function newNic(
-  { checks }: Pick<VmContext, 'checks'>,
+  { core, checks }: Pick<VmContext, 'core' | 'checks'>,
   vm: ClaimingVm,
   wanted: NewNic,
   others: readonly VmNic[] = [],
 ): Promise<VmNic> {
-  const { name, networkId, model, mac = newMac(), connected, addresses = [], fixedAddress } = wanted
+  const { name, networkId, model, mac = newMac(), connected, addresses = [], fixedAddress, allowMacSpoofing } = wanted
+  if (allowMacSpoofing !== undefined) core.level.require(5, SPOOFING)
   await checks.network(networkId)
   checks.addresses({ networkId, mac, addresses, fixedAddress }, vm)
   checks.mac(
@@ -96,6 +99,7 @@ export async function newNic(
     ...(connected === false && { connected }),
     ...(addresses.length > 0 && { addresses }),
     ...(fixedAddress && { fixedAddress }),
+    ...(allowMacSpoofing !== undefined && { allowMacSpoofing }),
   }
 }
 
@@ -123,6 +127,7 @@ export function changedNic(nic: VmNic, change: VmNicUpdate): VmNic {
     networkId,
     ...(addresses.length > 0 && { addresses }),
     ...(fixedAddress && { fixedAddress }),
+    ...(change.allowMacSpoofing !== undefined && { allowMacSpoofing: change.allowMacSpoofing }),
     ...(connected !== undefined && connected !== (nic.connected ?? true) && { connected }),
   }
 }
@@ -186,6 +191,8 @@ export async function checkChangedDevices(
   checkNames('disk', next.disks)
   checkNames('network adapter', next.nics)
   if (!isDeepStrictEqual(next.disks.map(busOf), disks.map(busOf))) context.checks.disks(next, next.disks.map(busOf))
+  if (next.nics.some((nic, index) => nic.allowMacSpoofing !== nics[index]?.allowMacSpoofing))
+    context.core.level.require(5, SPOOFING)
   const claimsOf = (nic?: VmNic) => [nic?.networkId, nic?.addresses, nic?.fixedAddress]
   for (const [index, nic] of next.nics.entries())
     if (!isDeepStrictEqual(claimsOf(nic), claimsOf(nics[index])))

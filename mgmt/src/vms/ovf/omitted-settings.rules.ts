@@ -28,7 +28,11 @@ const OMITTED: Record<Exclude<keyof VmConfig, Described | keyof typeof CARRIED>,
 
 type Config = { [Key in keyof typeof OMITTED]?: unknown } & {
   disks: readonly { attached?: boolean | undefined }[]
-  nics: readonly { addresses?: readonly string[] | undefined; fixedAddress?: string | undefined }[]
+  nics: readonly {
+    addresses?: readonly string[] | undefined
+    fixedAddress?: string | undefined
+    allowMacSpoofing?: boolean | undefined
+  }[]
 }
 
 const isSet = (value: unknown) => (Array.isArray(value) ? value.length > 0 : Boolean(value) && value !== 'normal')
@@ -38,6 +42,7 @@ export function omittedFromOva(config: Config): string[] {
   const values = new Map<string, unknown>(Object.entries(config))
   const names = Object.entries(OMITTED).flatMap(([key, name]) => (isSet(values.get(key)) ? name : []))
   if (config.nics.some(nic => isSet(nic.addresses) || nic.fixedAddress)) names.push('addresses of network adapters')
+  if (config.nics.some(nic => nic.allowMacSpoofing)) names.push('that MAC spoofing is allowed')
   if (config.disks.some(disk => disk.attached)) names.push('that attached volumes outlive the VM')
   return [...new Set(names)]
 }

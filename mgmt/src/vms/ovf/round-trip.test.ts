@@ -52,6 +52,7 @@ it('an OVA brings back every setting, or both ends name it', async () => {
     hugePages: 'huge pages',
     minMemoryMiB: 'minimum memory',
     'nics.0.addresses': 'addresses of network adapters',
+    'nics.0.allowMacSpoofing': 'MAC spoofing',
     'nics.0.fixedAddress': 'addresses of network adapters',
     pciDevices: 'PCI devices',
     pinnedCpus: 'CPU pinning',

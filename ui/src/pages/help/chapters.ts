@@ -85,6 +85,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'vpn',
       'ipv6',
       'security-groups',
+      'guest-isolation',
       'three-tier-application',
       'management-network',
       'host-networks',

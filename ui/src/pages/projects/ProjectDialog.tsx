@@ -13,6 +13,7 @@ import { Input } from '../../ui/Input.tsx'
 import { MultiPicker } from '../../ui/MultiPicker.tsx'
 import { paths } from '../../util/paths.ts'
 import { NameFields } from '../NameFields.tsx'
+import { entriesOf } from '../security-groups/security-view.ts'
 import { DiskLimitFields, limitsFrom, textsOf } from '../vms/hardware/DiskLimitFields.tsx'
 import { useShareable } from './useShareable.ts'
 
@@ -28,9 +29,13 @@ const draftOf = (project: Project | undefined, usedRanges: string[]) => ({
   name: project?.name ?? '',
   ...(project?.config ?? { ...EMPTY, addressRange: freePart('10.192.0.0/10', 20, usedRanges) }),
   limits: textsOf(project?.config.diskLimits),
+  reach: project?.config.reachableSubnets?.join(', ') ?? '',
 })
 
-function bodyOf({ limits: texts, ...draft }: ReturnType<typeof draftOf>) {
+function bodyOf({ limits: texts, reach, ...rest }: ReturnType<typeof draftOf>) {
+  // An empty field leaves a project of an earlier version as it is, with all its reach.
+  const reachableSubnets = entriesOf(reach).filter(each => each.toLowerCase() !== 'none')
+  const draft = rest.reachableSubnets || reach.trim() ? { ...rest, reachableSubnets } : rest
   const { limits } = limitsFrom(texts)
   return draft.diskLimits || Object.keys(limits).length > 0 ? { ...draft, diskLimits: limits } : draft
 }
@@ -69,6 +74,13 @@ export function ProjectDialog({ project, onClose }: { project?: Tagged<Project>;
           value={draft.addressRange ?? ''}
           onChange={({ target }) => change({ addressRange: target.value.trim() || null })}
         />
+      </Field>
+      <Field
+        label="Reachable subnets"
+        error={form.errors.reachableSubnets}
+        hint="Through NAT, its VMs reach the internet, but no private subnets or addresses other than these."
+      >
+        <Input mono {...form.text('reach')} />
       </Field>
       {useShareable().map(({ field, ...picker }) => (
         <MultiPicker

@@ -31,6 +31,8 @@ function Summary({ project: { id, config } }: { project: Project }) {
     const names = items.flatMap(item => (config[field].includes(item.value) ? item.label : []))
     return { label, value: id === DEFAULT_PROJECT_ID && field === 'poolIds' ? 'All' : names.join(', ') || 'None' }
   })
+  const subnets = config.reachableSubnets ? config.reachableSubnets.join(', ') || 'None' : 'Not set'
+  const reach = id === DEFAULT_PROJECT_ID ? [] : [{ label: 'Reachable subnets', value: subnets }]
   const limits = [
     { label: 'Limits for each disk', value: limitsText(config.diskLimits) || 'None' },
     { label: 'Members can raise limits', value: config.membersRaiseLimits ? 'Yes' : 'No' },
@@ -39,7 +41,7 @@ function Summary({ project: { id, config } }: { project: Project }) {
     <div className="flex flex-col gap-4 p-5">
       <Card title="Properties">
         <PropertiesTable
-          items={[{ label: 'Address range', value: config.addressRange ?? 'None' }, ...shared, ...limits]}
+          items={[{ label: 'Address range', value: config.addressRange ?? 'None' }, ...reach, ...shared, ...limits]}
         />
       </Card>
     </div>

@@ -39,6 +39,7 @@ export function AdapterTable({ label, adapters, vms, first, empty }: Props) {
       <span key="addresses" className={adapter.addresses.length > 0 ? 'font-mono text-xs' : 'text-ink-2'}>
         {adapter.addresses.join(', ') ||
           (adapter.status === 'open' ? 'None' : 'None: rules that name its group do not match it')}
+        {adapter.allowsMacSpoofing && <span className="block font-sans text-ink-2">MAC spoofing is allowed</span>}
         {adapter.ignoredAddresses?.map(({ address, reason }) => (
           <span key={address} className="block font-sans text-warn">
             {address} is ignored. {reason}
@@ -69,6 +70,7 @@ export function AdapterTable({ label, adapters, vms, first, empty }: Props) {
           vm={vm}
           nic={nic}
           networkType={networkOf(edited)?.config.type}
+          allowsMacSpoofing={edited.allowsMacSpoofing ?? false}
           onClose={() => setEdited(null)}
         />
       )}

@@ -5,6 +5,7 @@ import type { Tagged } from '../../../api/client.ts'
 import { Notice } from '../../../ui/Notice.tsx'
 import { AllowStarts } from '../../recovery/AllowStarts.tsx'
 import { SiteFailoverNotice } from '../../recovery/SiteFailoverNotice.tsx'
+import { BlockedAddressNotice } from '../../security-groups/BlockedAddressNotice.tsx'
 import { BottlenecksCard } from '../diagnosis/BottlenecksCard.tsx'
 import { SlowNotice } from '../diagnosis/SlowNotice.tsx'
 import { PendingChanges } from '../hardware/PendingChanges.tsx'
@@ -38,6 +39,7 @@ export function SummaryTab({ vm, onConsole }: { vm: Tagged<Vm>; onConsole: () =>
       <CustomisationNotice vm={vm} />
       <WindowsSetupNotice vm={vm} />
       <CertificatesNotice vm={vm} />
+      <BlockedAddressNotice vm={vm} />
       <PendingChanges vm={vm} />
       <SlowNotice vm={vm} />
       <div className="@container">
