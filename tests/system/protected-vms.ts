@@ -78,11 +78,12 @@ export class ProtectedVms {
   /** Starts a VM without a guest in the local pool, which high availability cannot protect. */
   async createLocal(name: string, hostName: string): Promise<Vm> {
     const hostId = await this.hostId(hostName)
+    const pool = (await this.hosts.list<Pool>('pools')).find(({ config }) => !config.shared && config.hostId === hostId)
     return await this.context.createVm({
       name,
       hostId,
       memoryMiB: 64,
-      disks: [{ sizeGiB: 1, imageId: null, bus: 'virtio' }],
+      disks: [{ sizeGiB: 1, imageId: null, bus: 'virtio', poolId: pool?.id }],
       start: true,
     })
   }

@@ -7,12 +7,12 @@ import { needsMicromamba, uses } from './needs.ts'
 
 /** Parts of features that have a main path, and areas that need other servers, drivers or an installation. */
 const LEFT_TO_OTHERS = [
-  ...['bmcs', 'failover-capacity', 'force-quorum-preview', 'iscsi', 'keys', 'member-keys', 'migration'],
+  ...['bmcs', 'failover-capacity', 'force-quorum-preview', 'iscsi', 'member-keys', 'migration'],
   ...['placement-preview', 'plans', 'storage-fencing', 'summary', 'timeline', 'update-feed'],
 ]
   .map(area => `cluster/${area}`)
   .concat(
-    ['effective-access', 'former-sites', 'installation', 'monitoring', 'network-adapters', 'nvme-subsystems'],
+    ['effective-access', 'former-sites', 'installation', 'monitoring', 'nvme-subsystems'],
     ['replication-targets', 'schedules', 'sessions', 'vmware-capacity', 'vmware-certificate', 'vmware-windows-script'],
   )
 

@@ -69,7 +69,7 @@ export function backupDamageStage(context: StageContext): void {
       await dialog.getByText('This backup is damaged').waitFor()
       await dialog.getByLabel('Restore what is readable').check()
       await context.visitor.screenshot('the restore of a damaged backup')
-      const response = page.waitForResponse(/actions\/restore/)
+      const response = page.waitForResponse(each => each.url().includes('actions/restore') && each.status() === 202)
       await dialog.getByRole('button', { name: 'Restore', exact: true }).click()
       const { id, log } = await backups.done(await (await response).json())
       await page.goto('about:blank')

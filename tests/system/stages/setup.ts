@@ -18,6 +18,8 @@ const PUBLIC = new Set([
   ...BY_CODE,
   'GET /api/v1',
   'GET /api/v1/',
+  // A host that is locked out has no other way to ask.
+  'GET /api/v1/cluster/removal-notice',
   'GET /api/v1/setup',
   'POST /api/v1/setup',
   'POST /api/v1/session',
