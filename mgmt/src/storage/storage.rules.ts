@@ -155,6 +155,9 @@ export function missingFile(path: string | undefined): string | null {
 }
 
 const FREE_IT = 'Delete unused snapshots, images or volumes.'
+/** These need no space in the pool. Merging a snapshot does. */
+const FREE_IT_AT_ZERO =
+  'Add capacity, delete unused images or volumes, or move the disks of VMs without snapshots to another pool.'
 
 /** The problem of an online pool. */
 export function poolProblem(space: Space): { alert: PoolAlert; problem: string | null } {
@@ -163,5 +166,5 @@ export function poolProblem(space: Space): { alert: PoolAlert; problem: string |
   if (isThick || capacityBytes - availableBytes < capacityBytes * FILLING) return { alert: 'none', problem: null }
   const left = `${formatSize(availableBytes)} left. Snapshots and volumes grow as VMs write`
   if (usableBytesIn(space) > 0) return { alert: 'warning', problem: `${left}. ${FREE_IT}` }
-  return { alert: 'critical', problem: `Nearly full: ${left}, and VMs pause when no space is left. ${FREE_IT}` }
+  return { alert: 'critical', problem: `Nearly full: ${left}, and VMs pause when no space is left. ${FREE_IT_AT_ZERO}` }
 }

@@ -47,7 +47,7 @@ export async function requireSpaceForMerge({ storage }: SnapshotContext, snapsho
     if (needed <= availableBytes) continue
     throw new ApiError(
       'no_space',
-      `Merging the snapshot may temporarily need ${formatSize(needed)}, but the pool has only ${formatSize(availableBytes)} free. Free up space first.`,
+      `Merging the snapshot may temporarily need ${formatSize(needed)}, but the pool has only ${formatSize(availableBytes)} free. First add capacity, or delete or move other volumes.`,
     )
   }
 }

@@ -43,7 +43,6 @@ const PROBLEMS: readonly [RegExp, (names: { server: string; path: string }) => s
   [/^not-writable$/m, ({ path }) => `This host has no write permission for ${path}. ${HOW_TO_SHARE}`],
   [/^not-for-guests$/m, ({ path }) => `VMs have no permission to open files in ${path}. ${HOW_TO_SHARE}`],
   [/^not-readable$/m, ({ path }) => `This host can write to ${path}, but not read from it. Check the server log.`],
-  [/^full$/m, ({ path }) => `There is no space left in ${path}.`],
   [
     /protocol not supported|requested NFS version|version or transport/i,
     () => 'The server does not offer this NFS version. Choose the other version, or enable this one on the server.',

@@ -61,7 +61,7 @@ export function nfsPoolType({ hostId, store, peers }: Installation): PoolType<Nf
       const options = mountOptions(from, version, family)
       try {
         const lines = await tryExport({ ...from, device: deviceOf(from) }, checkOptions(options), signal)
-        return { options, marks: marksIn(lines) }
+        return { options, marks: marksIn(lines), isFull: lines.startsWith('full\n') }
       } catch (error) {
         signal.throwIfAborted()
         problem = explainMount(error, from)
@@ -73,7 +73,8 @@ export function nfsPoolType({ hostId, store, peers }: Installation): PoolType<Nf
 
   /** Refuses an export that hosts of another installation use; the marks there. */
   const refuseTaken = async (source: NfsSource, signal: AbortSignal): Promise<PoolMark[]> => {
-    const { marks } = await examine(source, signal)
+    const { marks, isFull } = await examine(source, signal)
+    if (isFull && marks.length === 0) throw new ApiError('no_space', `There is no space left in ${source.path}.`)
     for (const each of marks) {
       const others = each.hosts.filter(host => !isMember(host.hostId))
       if (others.length > 0) throw taken(exportOf(source), each, others)
