@@ -163,7 +163,7 @@ describe('the switch', () => {
     port(portOf('storage'), BRIDGE, 9000, { tag: 30 }),
     port(bondOf('fast'), BRIDGE, null, {
       bondMode: 'active-backup',
-      otherConfig: { 'bond-primary': 'eno2' },
+      otherConfig: { 'bond-primary': 'eno2', 'lacp-fallback-ab': 'true', 'lacp-time': 'fast' },
       interfaces: ['eno3', 'eno2'].map(name => ({ name, mtuRequest: 9000, externalIds: { [UPLINK_MARK]: 'true' } })),
     }),
   ]

@@ -51,13 +51,33 @@ function mtuCommands(name: string, mtu: number, ports: readonly SwitchPort[]): C
   return current?.mtuRequest === mtu ? [] : [['set', 'Interface', name, `mtu_request=${mtu}`]]
 }
 
+/** A switch that reboots can raise its ports minutes before it forwards. The last link of a bond does not wait. */
+export const BOND_UP_DELAY_MS = 180_000
+
+/** The script `uplink` gives the management bond the same settings. */
 function bondCommands({ bond, bondMode, interfaces: [first] }: BridgeLayout, current?: SwitchPort): Command[] {
   const mode = OVS_BOND_MODES[bondMode]
-  if (current?.bondMode === mode && current.otherConfig['bond-primary'] === first) return []
-  const lacp = `lacp=${bondMode === '802.3ad' ? 'active' : 'off'}`
-  // A switch that does not speak LACP gets one link at a time.
-  const others = ['other_config:lacp-fallback-ab=true', `other_config:bond-primary=${first}`]
-  return [['set', 'Port', bond, `bond_mode=${mode}`, lacp, ...others]]
+  const others = {
+    // A switch that does not speak LACP gets one link at a time.
+    'lacp-fallback-ab': 'true',
+    // At the slow rate, a silent link is kept for 90 seconds, long after fencing.
+    'lacp-time': 'fast',
+    'bond-primary': first,
+  }
+  const settings = Object.entries(others)
+  if (current?.bondMode === mode && settings.every(([key, value]) => current.otherConfig[key] === value)) return []
+  const links =
+    bondMode === '802.3ad' ? ['lacp=active', 'bond_updelay=0'] : ['lacp=off', `bond_updelay=${BOND_UP_DELAY_MS}`]
+  return [
+    [
+      'set',
+      'Port',
+      bond,
+      `bond_mode=${mode}`,
+      ...links,
+      ...settings.map(([key, value]) => `other_config:${key}=${value}`),
+    ],
+  ]
 }
 
 function bridgeCommands(bridge: BridgeLayout, ports: readonly SwitchPort[]): Command[] {
