@@ -1,4 +1,5 @@
 import type { InProject } from '../../core/api/project-id.ts'
+import { nameSome } from '../../core/lib/name-some.ts'
 import { coversProject } from '../../model/projects/tag-projects.rules.ts'
 import { isSameZone } from '../zones/zone.rules.ts'
 import type { PlacementRuleConfig, PlacementRuleProblem } from './affinity.schema.ts'
@@ -87,6 +88,19 @@ function breach(
   }
 }
 
+/** The VMs on its host that a hard rule makes follow a VM to another one, and that their own rules forbid there. */
+export function leftBehind(vm: Candidate, hostId: string, rules: readonly Rule[], vms: readonly LocatedVm[]): number {
+  const ties = rules.filter(({ config }) => config.type === 'together' && config.strength === 'must')
+  const isLeft = (rule: Rule) => vm.hostId !== undefined && placeOf(rule, vm.hostId) !== placeOf(rule, hostId)
+  const binding = ties.filter(rule => concerns(rule, vm) && isLeft(rule))
+  if (binding.length === 0) return 0
+  const others = rules.filter(rule => !ties.includes(rule))
+  return vms
+    .filter(peer => peer.id !== vm.id && peer.hostId === vm.hostId && !peer.isLeaving)
+    .filter(peer => binding.some(rule => concerns(rule, peer)))
+    .filter(peer => judgeHost(peer, hostId, others, vms).refusal !== undefined).length
+}
+
 /** Evaluates the rules for a VM on this host. `vms` may contain the VM itself. */
 export function judgeHost(vm: Candidate, hostId: string, rules: readonly Rule[], vms: readonly LocatedVm[]): Verdict {
   const breaches = rules.flatMap(rule => {
@@ -100,11 +114,7 @@ export function judgeHost(vm: Candidate, hostId: string, rules: readonly Rule[],
   return { ...(refusal !== undefined && { refusal }), broken, later: breaches.length - broken }
 }
 
-const quoted = (names: readonly string[], most = 5): string => {
-  const shown = names.length > most ? [...names.slice(0, most - 1), `${names.length - most + 1} more`] : names
-  return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`
-}
-const namesOf = (vms: readonly LocatedVm[]): string => quoted(vms.map(({ name }) => name).sort())
+const namesOf = (vms: readonly LocatedVm[]): string => nameSome(vms.map(({ name }) => name).sort())
 
 /** Rules that conflict for the same VMs. */
 function contradictions(rule: Rule, rules: readonly Rule[], own: readonly LocatedVm[]): PlacementRuleProblem[] {

@@ -73,6 +73,18 @@ const listsOf = async ({ store, all }: Cluster): Promise<Lists> => {
   return { hosts, vms, pools, guestCpus }
 }
 
+/** The lists as they would be after these hosts have failed. */
+function withFailed(lists: Lists, downIds: readonly string[]): Lists {
+  if (downIds.length === 0) return lists
+  const hosts = lists.hosts.map(
+    (host): Host => (downIds.includes(host.id) ? { ...host, state: { ...host.state, status: 'offline' } } : host),
+  )
+  const vms = lists.vms.map(
+    (vm): Vm => (downIds.includes(vm.state.hostId) ? { ...vm, state: { ...vm.state, power: 'unknown' } } : vm),
+  )
+  return { ...lists, hosts, vms }
+}
+
 /** What only the host of the VM has, apart from the `copied` volumes, and what to do about it. */
 async function boundBy(store: Store, vm: MovingVm, copied: readonly Reference[]): Promise<string | undefined> {
   for (const reference of except([...volumesOf(vm), ...networksOf(vm), ...snapshotsOf(vm)], copied)) {
@@ -199,7 +211,7 @@ export async function chooseOtherHost(
   const references = [...except(volumesOf(vm), copied), ...target]
   const bound = await boundBy(store, vm, copied)
   if (bound !== undefined) throw refuse(bound)
-  const lists = await listsOf(cluster)
+  const lists = withFailed(await listsOf(cluster), downIds)
   const views = lists.pools.filter(({ id }) => id === poolId)
   if (views.length > 0 && !views.some(view => takesSnapshots(vm, copied, view)))
     throw refuse(`its snapshots cannot be copied to the pool "${pool?.name}". Choose a pool that stores files.`)

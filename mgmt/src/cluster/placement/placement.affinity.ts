@@ -1,6 +1,13 @@
 import type { Store } from '../../core/store/store.ts'
 import type { Vm } from '../../model/vms/vm.schema.ts'
-import { type Candidate, concerns, judgeHost, type LocatedVm, type Verdict } from '../affinity/affinity.rules.ts'
+import {
+  type Candidate,
+  concerns,
+  judgeHost,
+  type LocatedVm,
+  leftBehind,
+  type Verdict,
+} from '../affinity/affinity.rules.ts'
 import { currentRules } from '../affinity/affinity.store.ts'
 import { locatedVms } from '../affinity/located-vms.ts'
 import type { IncomingVm, MovingVm } from './placement.port.ts'
@@ -22,11 +29,16 @@ export async function verdictsFor(
   vm: Candidate,
   lists: () => Promise<{ vms: readonly Vm[]; incoming: readonly IncomingVm[] }>,
 ): Promise<((hostId: string) => Verdict) | undefined> {
-  const rules = (await currentRules(store)).filter(rule => concerns(rule, vm))
+  const all = await currentRules(store)
+  const rules = all.filter(rule => concerns(rule, vm))
   if (rules.length === 0) return undefined
   const { vms: views, incoming } = await lists()
   const vms = withMigrations(await locatedVms(store, views), incoming)
-  return hostId => judgeHost(vm, hostId, rules, vms)
+  return hostId => {
+    const verdict = judgeHost(vm, hostId, rules, vms)
+    // No refusal: if no host suits them all, one of them running is better than none.
+    return { ...verdict, broken: verdict.broken + leftBehind(vm, hostId, all, vms) }
+  }
 }
 
 export const candidate = ({ id, hostId, projectId, config }: MovingVm): Candidate => ({

@@ -21,6 +21,18 @@ test('a VM stays after a failover, and with the VMs that it belongs to', () => {
   })
 })
 
+test('of VMs that a hard rule keeps apart, only the first returns', () => {
+  const vms = [vm('web1', 'bravo'), vm('web2', 'charlie')]
+  const origins = vms.map(({ id, hostId }) => ({ vmId: id, hostIds: [hostId] }))
+  const { config, ...rule } = together('web1', 'web2')
+  const reasons = (strength: 'must' | 'should') =>
+    Object.fromEntries(
+      whyNotReturn('alpha', origins, vms, [{ ...rule, config: { ...config, type: 'apart', strength } }]),
+    )
+  expect(reasons('must')).toEqual({ web2: 'The rule "web1 and web2" keeps it apart from "web1".' })
+  expect(reasons('should')).toEqual({})
+})
+
 test('local disks return only to their former pool', () => {
   const options: VmMoveOptions = {
     problem: null,

@@ -24,11 +24,19 @@ export function whyNotReturn(
   const away = vms.filter(({ id, hostId }) => visited.has(id) && hostId !== homeId)
   const reasons = new Map<string, string>()
   const staysAway = ({ id, hostId }: Located) => hostId !== homeId && (!visited.has(id) || reasons.has(id))
+  /** A VM that is there already, or returns before this one. */
+  const rivalOf = (vm: Located, rule: Rule) => {
+    const returning = away.slice(0, away.indexOf(vm)).filter(({ id }) => !reasons.has(id))
+    const there = vms.filter(other => other !== vm && placeOf(rule, other.hostId) === placeOf(rule, homeId))
+    return [...there, ...returning].find(other => concerns(rule, other))
+  }
   const reasonOf = (vm: Located): string | undefined => {
     if (!visited.get(vm.id)?.includes(vm.hostId)) return 'It has been migrated since.'
     for (const rule of rules.filter(each => concerns(each, vm))) {
       const { type, hostIds } = rule.config
       if (type === 'hosts' && !hostIds.includes(homeId)) return `The rule "${rule.name}" keeps it on other hosts.`
+      const rival = type === 'apart' && rule.config.strength === 'must' ? rivalOf(vm, rule) : undefined
+      if (rival !== undefined) return `The rule "${rule.name}" keeps it apart from "${rival.name}".`
       const place = placeOf(rule, vm.hostId)
       if (type !== 'together' || place === placeOf(rule, homeId)) continue
       const peer = vms.find(other => placeOf(rule, other.hostId) === place && concerns(rule, other) && staysAway(other))
