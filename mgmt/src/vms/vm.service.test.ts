@@ -127,7 +127,7 @@ describe('power', () => {
     const second = await t.service.power(id, 'shutdown', BY)
     await expect.poll(power).toBe('shutting-down')
     expect((await t.ended(t.service.power(id, 'stop', BY))).status).toBe('succeeded')
-    expect((await t.core.tasks.wait(second.id)).status).toBe('succeeded')
+    expect((await t.core.tasks.wait(second.id)).status).toBe('cancelled')
     await t.ended(t.service.power(id, 'start', BY))
     const reboot = await t.service.power(id, 'reboot', BY)
     await expect.poll(() => t.core.tasks.holder(id)).toBeUndefined()

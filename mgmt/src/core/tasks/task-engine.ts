@@ -22,7 +22,7 @@ export interface TaskControl extends TaskContext {
   relock(): Promise<void>
 }
 
-/** Abort reason of a cancelled task; when the service stops, the reason is a different one. */
+/** Abort reason of a cancelled task; when the service stops, it is a different one. A superseded task throws it. */
 export const CANCELLED = new ApiError('illegal_state', 'The task was cancelled')
 
 export interface TaskSpec extends Admission {

@@ -137,7 +137,8 @@ export function createTaskRunner(
       await run(contextOf(entry))
       return finish(entry, succeeded(entry.task))
     } catch (error) {
-      const ended = failed(entry.task, error, entry.abort.signal.aborted ? entry.why : undefined)
+      const why = entry.abort.signal.aborted ? entry.why : error === CANCELLED ? 'cancel' : undefined
+      const ended = failed(entry.task, error, why)
       if (ended.error?.code === 'internal') log.error({ err: error, taskId: ended.id, kind: ended.kind }, 'task failed')
       return finish(entry, ended)
     }

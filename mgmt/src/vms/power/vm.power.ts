@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
+import { CANCELLED, type TaskContext, type TaskControl } from '../../core/tasks/task-engine.ts'
 import { shutdownMsOf } from '../../host/guest-shutdown/shutdown.rules.ts'
 import type { VmAction } from '../../model/vms/vm.schema.ts'
 import type { VmVerbs } from '../context/vm.locks.ts'
@@ -46,8 +46,11 @@ export async function actOnVm(
       // `startForUser` applies admission control before the task begins, so that the response has its refusal.
       if (action === 'start')
         await startVm(context, record.id, { reason: 'automatic', vouch, isManual: by.name !== BY_THE_SERVICE.name })
-      else if (action === 'shutdown') await shutDown(context, record.id, task, shutdownMs)
-      else if (action === 'reboot') await reboot(context, record.id, task, shutdownMs)
+      else if (action === 'shutdown') {
+        if (await shutDown(context, record.id, task, shutdownMs)) return
+        task.log('It was stopped before its guest had shut down')
+        throw CANCELLED
+      } else if (action === 'reboot') await reboot(context, record.id, task, shutdownMs)
       else {
         // A reboot that waits for the guest does not start a VM again that is stopped here.
         context.shuttingDown.delete(record.id)
