@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest'
+import { CONSOLE_ACTIONS } from '../menu/console.schema.ts'
+import { declaredOperations } from '../testing/route-table.ts'
+import { PHRASES } from './actions.rules.ts'
 import { changesOf, recordable } from './changes.rules.ts'
-import { inThePast, phraseOfAction, phraseOfTitle } from './phrases.rules.ts'
+import { inThePast, phraseOfAction, phraseOfEdit, phraseOfTitle } from './phrases.rules.ts'
 
 const changes = (before: object, body: object, after: object = {}, readable: string[] = []) =>
   changesOf({
@@ -40,13 +43,20 @@ it('hides a secret that the API returns', () => {
 it.each([
   ['security-group.create', 'web', 'created the security group web'],
   ['alert-rule.create', undefined, 'created an alert rule'],
-  ['host.set-time', 'alpha', 'changed the time of alpha'],
+  ['host.set-time', 'alpha', 'changed the time settings of alpha'],
   ['vm.shutdown', '$& {}', 'shut down $& {}'],
   ['vm.create.dry-run', undefined, 'previewed a request to create a VM'],
   ['backup-target.verify', 'nas', 'verified the backup target nas'],
 ])('puts %s into words', (action, name, words) => {
   expect(inThePast(phraseOfAction(action, name, []))).toBe(words)
 })
+
+it('has a phrase that was written for each action', async () => {
+  const requests = (await declaredOperations()).flatMap(({ audit }) => audit ?? [])
+  const actions = new Set([...requests, ...CONSOLE_ACTIONS.map(action => `console.${action}`)])
+  expect(actions.size).toBeGreaterThan(200)
+  expect([...actions].filter(action => !(PHRASES[action] ?? phraseOfEdit(action, 'web')))).toEqual([])
+}, 60_000)
 
 it('puts titles of tasks into the past', () => {
   const titles = ['Back up db-1', 'Support bundle of alpha', 'Copy image a to b']

@@ -185,7 +185,7 @@ export function createJoinService(
   const joinAs = async (partner: Partner): Promise<JoinedHost> => {
     refuseMember()
     const targets = [{ kind: 'members' as const, id: core.hostId, name: local.self().name }]
-    const spec = { kind: 'cluster.join', title: `Join the cluster of ${partner.name}`, targets }
+    const spec = { kind: 'cluster.join', title: `Join ${local.self().name} to the cluster`, targets }
     let joined: JoinedHost | undefined
     const task = await core.tasks.start({ ...spec, requestor: partner.name }, async ({ log }) => {
       joined = await joinWith(partner, log)

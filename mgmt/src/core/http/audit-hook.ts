@@ -38,6 +38,10 @@ const WARN_EVERY_MS = 60_000
 export const outcomeOf = (status: number): AuditEntry['outcome'] =>
   status < 400 ? 'ok' : status < 500 ? 'refused' : 'failed'
 
+const failedTests = new WeakSet<FastifyRequest>()
+/** For a test whose response reports its failure with the status 200. */
+export const auditAsFailed = (request: FastifyRequest): void => void failedTests.add(request)
+
 /** The resource in the request's URL, or the URL itself. */
 function targetOf(request: FastifyRequest): string {
   const path = (request.url.split('?', 1)[0] ?? '').replace(/^\/api\/v1\//, '').replace(/\/actions\/[^/]*$/, '')
@@ -82,7 +86,7 @@ export function auditRequests<Details>(
     }, WARN_EVERY_MS).unref()
   }
   const record = (request: FastifyRequest, action: string, status: number, payload: unknown) => {
-    const outcome = outcomeOf(status)
+    const outcome = failedTests.has(request) ? 'failed' : outcomeOf(status)
     if (PIECES.has(action) && (outcome === 'ok' || request.principal?.name === 'system')) return
     const who = request.principal?.name ?? ''
     const target = targetOf(request)

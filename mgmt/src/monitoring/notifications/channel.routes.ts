@@ -1,5 +1,6 @@
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
+import { auditAsFailed } from '../../core/http/audit-hook.ts'
 import { ChannelTestResult } from '../../model/alerts/channel.schema.ts'
 
 export const channelTestRoutes =
@@ -15,6 +16,10 @@ export const channelTestRoutes =
       permission: 'settings:write',
       sites: 'open',
       audit: 'notification-channel.test',
-      run: async ({ id }) => ({ error: await test(id) }),
+      run: async ({ id, request }) => {
+        const error = await test(id)
+        if (error !== null) auditAsFailed(request)
+        return { error }
+      },
     })
   }
