@@ -189,6 +189,7 @@ export type Alert = {
   resource: ResourceRef
   /** page of the web UI that shows more */
   page: string
+  /** when the problem began; most are only reported after they have lasted */
   raisedAt: string
   /** null while the alert is active */
   endedAt: string | null
@@ -8791,10 +8792,12 @@ export type VmState = {
   heldSize?: HeldSize | undefined
   /** true when a guest agent has responded in it before */
   guestAgent?: boolean | undefined
-  /** whether it starts on another host when its own fails, and if not, why; absent while that is off */
+  /** whether it would start on another host if its own failed now, and if not, why; absent while that is off */
   highAvailability?: {
     protected: boolean
     reason: string | null
+    /** present if only quorum, capacity or a rule keeps it from being protected at the moment */
+    eligible?: true | undefined
   } | undefined
   /** what a request can only end with `acceptLoss`; absent if its host does not report it */
   protections?: Protection[] | undefined

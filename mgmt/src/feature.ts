@@ -2,7 +2,7 @@ import type { AccountsPort } from './auth/accounts.port.ts'
 import type { SetupPort } from './auth/setup.port.ts'
 import type { CatalogPort, RepositoryPort } from './backups/repository.port.ts'
 import type { ClusterPort, ContactPort, NeighbourPort, StreamPort, SuccessorPort } from './cluster/cluster.port.ts'
-import type { ProtectionPort } from './cluster/failover/protection.port.ts'
+import type { ProtectionPort, ProtectionStatusPort, SuspensionPort } from './cluster/failover/protection.port.ts'
 import type { Levels } from './cluster/level/levels.ts'
 import type { LocalMember } from './cluster/membership/local-member.ts'
 import type { ClusterLoadPort, PlacementPort } from './cluster/placement/placement.port.ts'
@@ -52,6 +52,7 @@ import type {
   StoragePort,
 } from './storage/storage.port.ts'
 import type { CephNetworkPort } from './storage/types/ceph/network.port.ts'
+import type { AlertHistoryPort } from './timeline/timeline.port.ts'
 import type { UpdatePort } from './updates/host/update.port.ts'
 import type { RollingPort } from './updates/rolling/rolling.port.ts'
 import type { VmBackupPort } from './vms/backup/backup.port.ts'
@@ -126,7 +127,7 @@ export interface Ports {
   readonly recovery: RecoveryPort
   readonly vmMoves: VmMovePort
   readonly failover: FailoverPort & LostStoragePort & RescuePort & TakeOverPreviewPort
-  readonly protection: ProtectionPort & RegistrationPort
+  readonly protection: ProtectionPort & ProtectionStatusPort & SuspensionPort & RegistrationPort
   readonly protections: ProtectionsPort
   readonly guestShutdown: GuestShutdownPort
   readonly extensions: ExtensionPort
@@ -144,6 +145,7 @@ export interface Ports {
   readonly proxy: ProxyPort
   readonly reports: ReportPort
   readonly monitoring: MonitoringPort
+  readonly alertHistory: AlertHistoryPort
   readonly supportData: SupportData
   readonly certificate: Pick<CertificatePort, 'describe'> & IdentityPort
 }

@@ -120,6 +120,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     reports: () => features.notifications.service,
     proxy: () => proxy.service,
     monitoring: () => monitoring,
+    alertHistory: () => features.timeline.service.alertHistory,
     supportData() {
       const all: Feature[] = Object.values(features)
       return Object.fromEntries(all.flatMap(({ supportData = {} }) => Object.entries(supportData)))

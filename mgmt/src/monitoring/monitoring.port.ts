@@ -3,6 +3,7 @@ import type { SamlStatus } from '../auth/saml/saml.schema.ts'
 import type { Inventory } from '../backups/jobs/job.rules.ts'
 import type { Cluster } from '../cluster/cluster.schema.ts'
 import type { Bmc } from '../cluster/failover/bmc/bmc.schema.ts'
+import type { Stranded } from '../cluster/failover/protection.port.ts'
 import type { PoolFencing } from '../cluster/failover/storage/storage-fencing.schema.ts'
 import type { FailoverCapacity } from '../cluster/placement/failover-capacity.schema.ts'
 import type { Metrics } from '../core/api/common.schema.ts'
@@ -106,6 +107,13 @@ export interface MonitoringPort {
   fencingProblem(): string | undefined
   /** What happens to the protected VMs of this host, while they have lost their storage. */
   lostStorage(): string | undefined
+  isFenced(hostId: string): boolean
+  /** The VMs of this host that its guard has paused. */
+  fencedVmNames(): string[]
+  /** Whether another host may be running a VM that this one has. */
+  mayHaveFailedOver(vmId: string): Promise<boolean>
+  /** What remains of the failovers that this host carries out. */
+  stranded(): Stranded[]
   /** In milliseconds; undefined when the host does not respond. */
   roundTripTo(hostId: string): Promise<number | undefined>
   /** The management controllers of all hosts; none while high availability is disabled. */
@@ -130,6 +138,8 @@ export interface MonitoringPort {
   keys(): Promise<{ isRotationInterrupted: boolean; removedHosts: string[]; hasUnreadableSecrets: boolean }>
   sites(): Site[]
   alerts(): Alert[]
+  /** Those that only this host knows, until it has quorum. */
+  waitingAlerts(): Alert[]
   backupProblems(): Promise<Problem[]>
   scheduleProblems(): Promise<Problem[]>
   unacceptedLosses(): Problem[]

@@ -75,6 +75,14 @@ export const monitoringPort = (
   storageFencing: () => features().failover.service.storageFencing.list(),
   fencingProblem: () => features().failover.service.fencingProblem(),
   lostStorage: () => features().failover.service.storageProblem(),
+  isFenced: hostId => features().failover.service.isFenced(hostId),
+  fencedVmNames() {
+    const { isPaused } = features().failover.service
+    const { records } = features().vms.service
+    return records().flatMap(({ id, name }) => (isPaused(id) ? name : []))
+  },
+  mayHaveFailedOver: async vmId => (await features().failover.service.whyNotHere(vmId)) !== undefined,
+  stranded: () => features().failover.service.stranded(),
   roundTripTo: hostId => features().cluster.service.roundTripTo(hostId),
   certificate: () => features().certificate.service.describe(),
   cluster: async () => await features().cluster.service.get(),
@@ -89,6 +97,7 @@ export const monitoringPort = (
   }),
   sites: () => features().sites.service.list(),
   alerts: () => features().alerts.service.list(),
+  waitingAlerts: () => features().alerts.service.waiting(),
   backupProblems: async () => [
     ...(await features().backups.service.problems()),
     ...(await features().recoveryPlans.service.problems()),

@@ -34,11 +34,17 @@ export async function protectedHosts(
       name: index === 0 ? 'alpha' : 'bravo',
       state: { status: index === 0 && !cluster.isReached ? ('offline' as const) : ('online' as const), version: '1' },
     }))
+  const protectionOf = (id: string) => ({
+    protected: !cluster.reasons.has(id),
+    reason: cluster.reasons.get(id) ?? null,
+  })
   const common: TestVmsOptions = {
     failoverTimes: TIMES,
     protection: {
       activeGeneration: () => cluster.generation,
-      protectionOf: id => ({ protected: !cluster.reasons.has(id), reason: cluster.reasons.get(id) ?? null }),
+      protectionOf,
+      statusOf: protectionOf,
+      isPaused: () => false,
       whyNotHere: async () => undefined,
     },
     placement: {

@@ -80,6 +80,8 @@ const HOST_CPU: Pick<VmPorts['hosts'], 'cpuNodes' | 'guestCpu'> = {
 const protection: VmPorts['protection'] = {
   activeGeneration: () => undefined,
   protectionOf: () => undefined,
+  statusOf: () => undefined,
+  isPaused: () => false,
   whyNotHere: async () => undefined,
 }
 

@@ -9,7 +9,7 @@ import type { TimelineEntry } from './timeline.schema.ts'
  * A chain can only be shortened at its start. So a host has several, each with its own limit: a flood of refused
  * requests, or of one caller's requests (`bulk`), must not displace the records of other changes.
  */
-export const STREAMS = { changes: 200_000, refusals: 20_000, bulk: 50_000, tasks: 50_000 } as const
+export const STREAMS = { changes: 200_000, refusals: 20_000, bulk: 50_000, tasks: 50_000, alerts: 50_000 } as const
 export type Stream = keyof typeof STREAMS
 
 export interface Chain extends ChainHead {
@@ -20,8 +20,8 @@ export interface Chain extends ChainHead {
   closed: number
 }
 
-/** An entry as it is stored. */
-export type Recorded = TimelineEntry & { detail: Detail }
+/** An entry as it is stored. One that `isLate` was rebuilt from its alert, and yields to another with its id. */
+export type Recorded = TimelineEntry & { detail: Detail; isLate?: true }
 
 export const hashOf = (previous: string, body: string): string => digest('sha256', `${previous}\n${body}`)
 
@@ -47,6 +47,7 @@ export function chainStore(db: SqlDatabase, hostId: string) {
   const after = db.prepare<[string, number, number], ChainLink>(
     'SELECT seq, previous, hash, body FROM link WHERE chain = ? AND seq > ? ORDER BY seq LIMIT ?',
   )
+  const withId = db.prepare<[string]>('SELECT 1 FROM link WHERE entry = ?')
 
   const open = (id: string, owner: string, stream: string): Chain => {
     const chain = { id, hostId: owner, stream, closed: 0, seq: 0, hash: id }
@@ -62,6 +63,7 @@ export function chainStore(db: SqlDatabase, hostId: string) {
     all: () => all.all(),
     /** Oldest first. */
     after: (chainId: string, seq: number, limit: number) => after.all(chainId, seq, limit),
+    has: (entryId: string) => withId.get(entryId) !== undefined,
     close: (chainId: string) => void close.run(chainId),
 
     append: db.transaction((stream: Stream, entry: Recorded) => {

@@ -11,7 +11,10 @@ import { checkChain } from './chain-check.ts'
 import { createRecorder } from './recorder.ts'
 import { retentionStore } from './retention.store.ts'
 
-const LIMITS = { streams: { changes: 100, refusals: 5, bulk: 5, tasks: 5 }, copied: { perChain: 4, total: 6 } }
+const LIMITS = {
+  streams: { changes: 100, refusals: 5, bulk: 5, tasks: 5, alerts: 100 },
+  copied: { perChain: 4, total: 6 },
+}
 const REQUEST = {
   who: 'admin',
   from: '',

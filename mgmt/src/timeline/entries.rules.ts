@@ -14,7 +14,7 @@ const LOG_LINES = 20
 const MAX_MESSAGE = 500
 
 const FAILOVERS = new Set(['cluster.failover', 'cluster.fence', 'cluster.recover-vms', 'vm.restart'])
-const ROUTINE = /^session\.|\.console\.|\.(dry-run|plan|compare|pair|read-ovf)$|\.preview/
+const ROUTINE = /^session\.|\.console\.|\.terminal\.connect|\.(dry-run|plan|compare|pair|read-ovf)$|\.preview/
 
 /** What is known about a request beyond its record in the audit log. The first object is the one that it acts on. */
 export interface RequestDetails {
@@ -62,6 +62,8 @@ export function entryOfRequest(id: string, record: AuditRecord, details: Request
   const { objects, changes, taskId, message } = details
   const name = action === REFUSED_READ ? recordable(target) : objects[0]?.name || undefined
   const phrase = phraseOfAction(action, name, changes)
+  // Hosts and sites that pair have no login.
+  const hasCode = who === 'anonymous' && outcome === 'ok' && /^(cluster|site)\./.test(action)
   // Whether a task succeeds is not known yet.
   const done = status === 202 && taskId !== undefined ? `asked to ${phrase}` : inThePast(phrase)
   const entry: TimelineEntry = {
@@ -69,7 +71,7 @@ export function entryOfRequest(id: string, record: AuditRecord, details: Request
     at,
     kind: 'audit',
     status: outcome === 'ok' ? 'succeeded' : outcome,
-    sentence: `${actor(who)} ${outcome === 'ok' ? done : `tried to ${phrase}`}`,
+    sentence: `${hasCode ? 'A host with a valid code' : actor(who)} ${outcome === 'ok' ? done : `tried to ${phrase}`}`,
     message: message === undefined ? null : recordable(message, MAX_MESSAGE),
     user: who,
     host,
@@ -91,7 +93,8 @@ export function entryOfTask(task: Task, host: ResourceRef) {
   const entry: TimelineEntry = {
     id,
     at: task.endedAt ?? createdAt,
-    kind: isFailover ? 'failover' : 'task',
+    // The new host of a VM does not know whether high availability or a user has recovered it.
+    kind: isFailover || kind === 'vm.take-over' ? 'failover' : 'task',
     status,
     sentence: `${isFailover && requestor === 'system' ? 'High availability' : actor(requestor)} ${predicate}`,
     message: task.error && recordable(task.error.message, MAX_MESSAGE),
@@ -104,16 +107,33 @@ export function entryOfTask(task: Task, host: ResourceRef) {
   return { ...entry, detail: DETAIL.events }
 }
 
-/** When each occurrence was raised, and when it was resolved. */
-export function entriesOfAlert(alert: Alert): TimelineEntry[] {
-  const { resource, title, page } = alert
+function entryOfAlert({ kind, severity, title, message, resource, page }: Alert, id: string, at: string) {
   const host = resource.kind === 'hosts' || resource.kind === 'members' ? { ...resource, kind: 'hosts' } : null
-  const common = { kind: 'alert' as const, user: null, host, objects: [host ?? resource], changes: [], page }
-  return [...alert.earlier, alert].flatMap(({ raisedAt, endedAt }): TimelineEntry[] => {
-    const id = `${alert.id}-${Date.parse(raisedAt)}`
-    const raised = { ...common, id, at: raisedAt, status: alert.severity, sentence: title, message: alert.message }
-    if (endedAt === null || TIMING[alert.kind].isEvent) return [raised]
-    const sentence = `Resolved: ${title}`
-    return [raised, { ...common, id: `${id}-resolved`, at: endedAt, status: 'resolved', sentence, message: null }]
-  })
+  const entry: TimelineEntry = {
+    id,
+    at,
+    kind: 'alert',
+    status: severity,
+    sentence: title,
+    message,
+    user: null,
+    host,
+    objects: [host ?? resource],
+    changes: [],
+    page,
+  }
+  // The failed task is listed itself.
+  return { ...entry, detail: kind === 'task' && severity !== 'critical' ? DETAIL.requests : DETAIL.events }
 }
+
+export const entryOfEscalation = (alert: Alert) =>
+  entryOfAlert(alert, `${alert.id}-${Date.parse(alert.changedAt)}-${alert.severity}`, alert.changedAt)
+
+/** When each occurrence was raised, and when it was resolved. */
+export const entriesOfAlert = (alert: Alert) =>
+  [...alert.earlier, alert].flatMap(({ raisedAt, endedAt }) => {
+    const raised = entryOfAlert(alert, `${alert.id}-${Date.parse(raisedAt)}`, raisedAt)
+    if (endedAt === null || TIMING[alert.kind].isEvent) return [raised]
+    const end = { status: 'resolved', sentence: `Resolved: ${alert.title}`, message: null } as const
+    return [raised, { ...raised, ...end, id: `${raised.id}-resolved`, at: endedAt }]
+  })

@@ -70,7 +70,7 @@ export function newestFirst(a: Position, b: Position): number {
   return a.id < b.id ? 1 : a.id > b.id ? -1 : 0
 }
 
-/** For alerts, which are not in the database that `search.store.ts` filters. */
+/** For alerts that are not in the database that `search.store.ts` filters. */
 export function matches(entry: TimelineEntry, filter: Filter): boolean {
   const { kinds, statuses, since, until, before, hostId, user, object, search } = filter
   return (

@@ -5,6 +5,8 @@ import { kindsNamed } from '../core/kinds/registry.ts'
 import { withDeadline } from '../core/lib/deadline.ts'
 import { inTurns } from '../core/lib/in-turn.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
+import { CHAINED_ALERTS_LEVEL } from '../model/alerts/alert.rules.ts'
+import { createAlertRecorder } from './alert-recorder.ts'
 import { backlogStore } from './backlog.store.ts'
 import { type ChainPort, chainRoutes } from './chain.routes.ts'
 import { chainStore } from './chain.store.ts'
@@ -93,11 +95,14 @@ export function timelineFeature({ core, hostDb, hostName: ownName, consumerNamed
     recorded,
   })
 
+  const chainsAlerts = () => core.level.current() >= CHAINED_ALERTS_LEVEL
+  const alertHistory = createAlertRecorder({ chains, backlog, isEnabled: chainsAlerts, recorded })
+
   const search = searchStore(hostDb, hostId)
   const timeline = createTimelineService({
     hostId,
     peers,
-    alerts: () => monitoring.alerts(),
+    unchainedAlerts: () => (chainsAlerts() ? [] : monitoring.alerts()),
     search(filter) {
       recorder.flush()
       return search(filter)
@@ -133,7 +138,7 @@ export function timelineFeature({ core, hostDb, hostName: ownName, consumerNamed
   }
 
   return {
-    service: { nameOf, record: recorder.request, deedsOf: timeline.deedsOf },
+    service: { nameOf, record: recorder.request, deedsOf: timeline.deedsOf, alertHistory },
     routes: [
       timelineRoutes(timeline, verification, retention),
       chainRoutes({ held: timeline.held, keep, check: verification.check, compare: chains.compare }),

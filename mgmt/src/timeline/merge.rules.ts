@@ -1,9 +1,10 @@
 import { tryParseStored } from '../core/lib/parse-stored.ts'
 import type { HeldLink, HeldRecords } from './chain.schema.ts'
+import type { Recorded } from './chain.store.ts'
 import { newestFirst } from './filter.rules.ts'
 import { TimelineEntry, type TimelineGap } from './timeline.schema.ts'
 
-/** Alerts have no link. */
+/** Alerts have no link until the feature level allows it. */
 export interface Found {
   entry: TimelineEntry
   link?: HeldLink
@@ -11,16 +12,29 @@ export interface Found {
 
 type Responses = ReadonlyMap<string, HeldRecords>
 
+interface Version {
+  link: HeldLink
+  stored: Recorded
+  isOriginal: boolean
+}
+
+/** Several hosts can record the same alert. Each reader has to choose the same version, whoever responds first. */
+function replaces(version: Version, known: Version): boolean {
+  if (version.link.chainId === known.link.chainId)
+    return version.isOriginal || (!known.isOriginal && version.link.seq > known.link.seq)
+  if (version.stored.kind !== 'alert') return version.isOriginal
+  const isLate = ({ stored }: Version) => stored.isLate === true
+  return isLate(version) === isLate(known) ? version.link.chainId < known.link.chainId : isLate(known)
+}
+
 /** One page from the responses of all hosts, by host id. `last` is where the next page begins, if there may be one. */
 export function merge(responses: Responses, extra: readonly Found[], limit: number) {
-  const best = new Map<string, { link: HeldLink; stored: TimelineEntry; isOriginal: boolean }>()
+  const best = new Map<string, Version>()
   for (const [keeper, { links }] of responses) {
     for (const link of links) {
-      const stored: TimelineEntry = JSON.parse(link.body)
-      const isOriginal = keeper === link.hostId
-      const known = best.get(stored.id)
-      if (known === undefined || isOriginal || (!known.isOriginal && link.seq > known.link.seq))
-        best.set(stored.id, { link, stored, isOriginal })
+      const version: Version = { link, stored: JSON.parse(link.body), isOriginal: keeper === link.hostId }
+      const known = best.get(version.stored.id)
+      if (known === undefined || replaces(version, known)) best.set(version.stored.id, version)
     }
   }
   const all = [...best.values(), ...extra.map(({ entry }) => ({ stored: entry, link: undefined, isOriginal: true }))]
@@ -31,7 +45,7 @@ export function merge(responses: Responses, extra: readonly Found[], limit: numb
     if (link === undefined) return [{ entry: stored }]
     // The copy has not learned yet that the task has ended.
     if (!isOriginal && stored.status === 'running' && responses.has(link.hostId)) return []
-    const { detail: _, ...fields } = stored as TimelineEntry & { detail?: number }
+    const { detail: _, isLate: __, ...fields } = stored as Recorded
     const entry = tryParseStored(TimelineEntry, fields)
     return entry === undefined ? [] : [{ entry, link }]
   })

@@ -11,7 +11,7 @@ const CONDITIONS: Readonly<Record<keyof Omit<Filter, 'limit'>, string>> = {
   since: 'at >= @since',
   until: 'at < @until',
   before: '(at, entry) < (@before ->> 0, @before ->> 1)',
-  hostId: `(host_id = @hostId OR ${objectIs('hostId')})`,
+  hostId: `(host_id = @hostId AND kind != 'alert' OR ${objectIs('hostId')})`,
   user: 'lower(who) = @user',
   object: objectIs('object'),
   search: `instr(lower((body ->> 'sentence') || ' ' || coalesce(body ->> '$.request.action', '')), @search)`,
@@ -27,7 +27,7 @@ export function searchStore(db: SqlDatabase, hostId: string) {
      FROM chain WHERE host_id != ? AND until IS NOT NULL`,
   )
 
-  /** Newest first. Of a task that was recorded when it began and when it ended, only the latter. */
+  /** Newest first. Of a task that was recorded when it began and when it ended, only the latter; of an alert, all. */
   return ({ limit, ...filter }: Filter): HeldRecords => {
     const given = Object.entries(filter).filter(([, value]) => value !== undefined)
     const values = given.map(([name, value]) => [name, Array.isArray(value) ? JSON.stringify(value) : value])
@@ -36,7 +36,8 @@ export function searchStore(db: SqlDatabase, hostId: string) {
         `SELECT chain.id AS chainId, host_id AS hostId, link.seq, previous, link.hash, body
          FROM link CROSS JOIN chain ON chain.id = link.chain
          WHERE ${given.map(([name]) => CONDITIONS[name as keyof typeof CONDITIONS]).join(' AND ')}
-           AND NOT EXISTS (SELECT 1 FROM link AS later WHERE later.entry = link.entry AND later.id > link.id)
+           AND (kind = 'alert'
+             OR NOT EXISTS (SELECT 1 FROM link AS later WHERE later.entry = link.entry AND later.id > link.id))
          ORDER BY at DESC, entry DESC LIMIT @limit`,
       )
       .all({ ...Object.fromEntries(values), limit })

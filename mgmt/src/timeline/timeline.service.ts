@@ -18,7 +18,8 @@ interface Parts {
   hostId: string
   peers: MemberPort
   search(filter: Filter): HeldRecords
-  alerts(): Alert[]
+  /** The alerts whose entries cannot be in the chains yet, because the feature level is too low. */
+  unchainedAlerts(): Alert[]
 }
 
 function positionOf(pageToken: string | undefined): Filter['before'] {
@@ -29,7 +30,7 @@ function positionOf(pageToken: string | undefined): Filter['before'] {
 }
 
 /** Reads the timeline of the cluster: every host contributes its own records and its copies. */
-export function createTimelineService({ hostId, peers, search, alerts }: Parts) {
+export function createTimelineService({ hostId, peers, search, unchainedAlerts }: Parts) {
   const held = (query: HeldQuery) => search(filterOf(query, positionOf(query.pageToken)))
 
   const gather = async (query: HeldQuery, extra: readonly Found[] = []) => {
@@ -62,10 +63,9 @@ export function createTimelineService({ hostId, peers, search, alerts }: Parts) 
       if (kinds.length === 0) return { items: [], gaps: [] }
       const query = { ...wanted, kind: kinds.join(','), detail: detailFor(kinds, wanted.user) }
       const filter = filterOf(query, positionOf(query.pageToken))
-      const raised = alerts()
-        // The failed task is listed itself.
-        .filter(({ kind, severity }) => kind !== 'task' || severity === 'critical' || !kinds.includes('task'))
+      const raised = unchainedAlerts()
         .flatMap(entriesOfAlert)
+        .flatMap(({ detail, ...entry }) => (detail <= query.detail ? [entry] : []))
         .filter(entry => matches(entry, filter))
         .sort(newestFirst)
       const { found, gaps, nextPage } = await gather(

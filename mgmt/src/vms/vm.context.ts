@@ -1,5 +1,5 @@
 import type { StreamPort } from '../cluster/cluster.port.ts'
-import type { ProtectionPort } from '../cluster/failover/protection.port.ts'
+import type { ProtectionPort, ProtectionStatusPort } from '../cluster/failover/protection.port.ts'
 import type { PlacementPort } from '../cluster/placement/placement.port.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core } from '../core/api/ports.ts'
@@ -47,7 +47,7 @@ import type { ObservedVm, VmDriver, VmSpec } from './vm.driver.ts'
 import type { VmObserver } from './vm.observer.ts'
 import { type VmVerb, whyNot } from './vm.rules.ts'
 import type { StoredVm, VmRecords } from './vm.store.ts'
-import { driftOf, powerOf, viewOf } from './vm.view.ts'
+import { driftOf, FENCED, powerOf, viewOf } from './vm.view.ts'
 
 export interface VmPorts {
   storage: StoragePort
@@ -58,7 +58,7 @@ export interface VmPorts {
   memory: MemoryPort
   placement: PlacementPort
   peers: StreamPort
-  protection: ProtectionPort
+  protection: ProtectionPort & ProtectionStatusPort
   protections: Pick<ProtectionsPort, 'of'>
 }
 
@@ -212,6 +212,9 @@ export function createContext(
     return core.tasks.hasHold(id, AWAITING_REPAIR) ? NOT_REPAIRED : undefined
   }
 
+  const isFenced = (id: string) =>
+    ports.protection.isPaused(id) && !['off', 'crashed'].includes(observer.get(id)?.power ?? 'off')
+
   const view = (record: StoredVm): Vm => {
     const observed = observer.get(record.id)
     const point = sampler.latest(record.id)
@@ -230,7 +233,8 @@ export function createContext(
       startLock: startLockOf(core, record.id),
       customisationProblem: record.config.customisation && customisationProblems.get(record.id),
       hasAgent: parts.hasAgent(record.id),
-      highAvailability: ports.protection.protectionOf(record.id),
+      highAvailability: ports.protection.statusOf(record.id),
+      isFenced: isFenced(record.id),
       protections: ports.protections.of(record.id),
       cpuPercent: rounded(point?.cpuPercent, 10),
       memoryUsedMiB: rounded(point?.memoryUsedMiB, 1),
@@ -241,6 +245,7 @@ export function createContext(
   const assertState = (verb: VmVerb, record: StoredVm) => {
     const hostRefusal = () => whyHostCannotRun(record.config, ports.hosts.virtualisation(record.hostId))
     const vm = view(record)
+    if (verb === 'resume' && isFenced(record.id)) throw new ApiError('illegal_state', FENCED)
     const reason = whyNot(verb, vm) ?? (verb === 'start' ? hostRefusal() : undefined)
     // With the power state, a client can tell a VM that is already where it should be from a failure.
     if (reason !== undefined) throw new ApiError('illegal_state', reason, { details: { power: vm.state.power } })

@@ -44,6 +44,8 @@ export interface ViewContext extends ConfigContext {
   /** A guest agent has responded in it before. */
   hasAgent?: boolean
   highAvailability?: VmState['highAvailability']
+  /** The fencing guard has paused its process, so the hypervisor still reports it as running, or not at all. */
+  isFenced?: boolean
   protections?: VmState['protections']
   cpuPercent: number | null
   memoryUsedMiB: number | null
@@ -71,11 +73,15 @@ export function powerOf({
   return observed.power === 'running' && isShuttingDown ? 'shutting-down' : observed.power
 }
 
+export const FENCED =
+  'High availability has paused it, because its host has lost quorum or storage. It resumes when that is restored, unless another host has restarted it by then.'
+
 function problemOf(record: StoredVm, around: ViewContext): string | null {
   if (record.phase === 'deleting' && around.taskId === null)
     return 'It could not be deleted completely. Delete it again.'
   if (record.phase === 'creating' && around.taskId === null) return 'It was created only partly. Delete it.'
   if (record.phase !== 'ready') return null
+  if (around.isFenced) return FENCED
   if (!around.hypervisorKnown) return 'The virtualisation service of the host does not respond. Retrying.'
   if (around.startLock !== undefined) return START_LOCKS[around.startLock]
   const { observed, drift } = around
@@ -169,7 +175,7 @@ export const viewOfUnreachable = (record: StoredVm, host: SilentHost, volumeOf: 
 
 /** A VM as the API shows it. Views share their config, so it must not be changed. */
 export function viewOf(record: StoredVm, around: ViewContext): Vm {
-  const power = powerOf(around)
+  const power = around.isFenced ? 'paused' : powerOf(around)
   const { config, startedAt } = stablePartsOf(record.config, around)
   const isRunning = power === 'running' || power === 'shutting-down'
   const vm: Vm = {
@@ -202,7 +208,7 @@ export function viewOf(record: StoredVm, around: ViewContext): Vm {
   if (around.hasAgent) vm.state.guestAgent = true
   if (around.highAvailability) vm.state.highAvailability = around.highAvailability
   // High availability also knows obstacles that no record shows.
-  const isStuck = around.highAvailability?.protected === false
+  const isStuck = around.highAvailability?.protected === false && !around.highAvailability.eligible
   if (around.protections) vm.state.protections = around.protections.filter(kind => !isStuck || kind !== 'failover')
   return vm
 }

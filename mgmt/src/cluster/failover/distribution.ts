@@ -4,10 +4,12 @@ import type { Core } from '../../core/api/ports.ts'
 import type { FailoverPort } from '../../vms/failover/failover.port.ts'
 import type { Times } from './failover.rules.ts'
 import type { FailoverStore, StoredLease } from './failover.store.ts'
+import type { Stranded } from './protection.port.ts'
 
 export interface Distribution {
   /** Restarts the VMs of these leases on other hosts. Each is fenced, or was unchanged for its whole failover delay. */
   check(expired: readonly StoredLease[]): void
+  stranded(): Stranded[]
 }
 
 /** Fails over the VMs of failed hosts. Each step is one commit, so another host can take over at any time. */
@@ -23,6 +25,8 @@ export function createDistribution(options: {
   const { core, store, times, vms } = options
   /** Leases whose VMs are being failed over, or whose failover a user has cancelled. */
   const known = new Set<string>()
+  /** By the id of each running task, why VMs have found no host. */
+  const refusals = new Map<string, { host: Stranded['host']; reasons: ReadonlyMap<string, string> }>()
 
   const distribute = async (stored: StoredLease, name: string): Promise<void> => {
     const { lease } = stored
@@ -37,9 +41,9 @@ export function createDistribution(options: {
       targets: [{ kind: 'hosts' as const, id: hostId, name }],
       cancellable: true,
     }
+    const reasons = new Map<string, string>()
     const { id } = await core.tasks.start(spec, async task => {
       task.log(`${name} has stopped responding, and is fenced: its protected VMs no longer run`)
-      const reasons = new Map<string, string>()
       for (;;) {
         for (const vm of vms().stillOn(hostId, lease.vmIds)) {
           task.signal.throwIfAborted()
@@ -59,11 +63,19 @@ export function createDistribution(options: {
         await delay(times.renewMs, undefined, { signal: task.signal })
       }
     })
-    const { status } = await core.tasks.wait(id)
+    refusals.set(id, { host: { id: hostId, name }, reasons })
+    const { status } = await core.tasks.wait(id).finally(() => refusals.delete(id))
     if (status !== 'cancelled') known.delete(turn)
   }
 
   return {
+    stranded: () =>
+      [...refusals].flatMap(([taskId, { host, reasons }]) => {
+        const left = vms().stillOn(host.id, [...reasons.keys()])
+        const found = left.map(({ id, name }) => ({ name, reason: reasons.get(id) ?? '' }))
+        return found.length === 0 ? [] : [{ host, taskId, vms: found }]
+      }),
+
     check(expired) {
       for (const stored of expired) {
         const { hostId, turn, yields, generation, vmIds } = stored.lease

@@ -114,6 +114,36 @@ test('summary, lease and preview follow a change that is not in the record of th
   }
 }, 120_000)
 
+test('a VM is not shown as protected while a rule or the quorum would keep it from restarting', async () => {
+  const state = async (name: string) => (await find(name)).state.highAvailability
+  const pinned = {
+    name: 'pinned',
+    type: 'hosts',
+    strength: 'must',
+    vmIds: [(await find('shared')).id],
+    hostIds: [bravo.id],
+  }
+  const { id } = (await alpha.api('POST', '/cluster/placement-rules', pinned)).body as { id: string }
+  const blocked = (reason: string) => ({ protected: false, eligible: true, reason: expect.stringContaining(reason) })
+  await expect.poll(() => state('shared'), SOON).toEqual(blocked('not allowed by the rule "pinned"'))
+  expect(await alpha.api('DELETE', `/cluster/placement-rules/${id}`)).toMatchObject({
+    status: 204,
+  })
+  await expect.poll(() => state('shared'), SOON).toEqual({ protected: true, reason: null })
+
+  const vm = { name: 'on-voter', hostId: alpha.id, memoryMiB: 512, disks: [{ sizeGiB: 1, poolId }], nics: [] }
+  expect(await alpha.run('POST', '/vms', vm)).toMatchObject({ error: null })
+  await expect.poll(() => state('on-voter'), SOON).toEqual(blocked('loses quorum'))
+}, 120_000)
+
+test('both hosts suspend failover before a change of the network that could cost them their quorum', async () => {
+  const yields = async () => (await leaseOf(bravo))?.yields
+  const resume = await alpha.deps.features.failover.service.suspendFailover('a test')
+  expect(await yields()).toBe(false)
+  resume()
+  await expect.poll(yields, SOON).toBe(true)
+}, 120_000)
+
 test('a VM that is only off for a reboot stays in the lease', async () => {
   const { id } = await find('shared')
   const leased = async () => (await leaseOf(bravo))?.vmIds
@@ -137,7 +167,7 @@ test('the VM of a failed host starts on another one, and not again on the first 
     .toMatchObject({ power: 'running', hostId: alpha.id })
   const tasks = (await get<{ items: Task[] }>('/tasks')).items.map(({ title }) => title)
   expect(tasks).toContain('Restart the VMs of bravo on other hosts')
-  expect(tasks).toContain('Take over shared from bravo')
+  expect(tasks).toContain('Restart shared after the failure of bravo')
   expect((await find('local')).state.hostId).toBe(bravo.id)
   expect((await find('stays')).state.hostId).toBe(bravo.id)
   const reported = async () => (await get<FailoverState>(PATH)).hosts.toSorted((a, b) => a.name.localeCompare(b.name))

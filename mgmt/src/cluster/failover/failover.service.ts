@@ -19,8 +19,9 @@ import { failoverStore, type StoredLease } from './failover.store.ts'
 import type { GuardDriver } from './guard/guard.driver.ts'
 import type { LostStorageParts } from './lost-storage/lost-storage.context.ts'
 import { createLostStorage } from './lost-storage/lost-storage.ts'
+import { createOutlook } from './outlook.ts'
 import { createPlannedDowntime, type DowntimePorts } from './planned-downtime.ts'
-import type { ProtectionPort } from './protection.port.ts'
+import type { ProtectionPort, ProtectionStatusPort, Stranded, SuspensionPort } from './protection.port.ts'
 import { createProtections } from './protection.ts'
 import { hostReports } from './report.rules.ts'
 import { createSelfFencing } from './self-fencing.ts'
@@ -38,13 +39,23 @@ const SOON_MS = 500
 const POLL_MS = 100
 /** How long after high availability was enabled a start waits for the first lease, instead of being refused. */
 const FIRST_LEASE_MS = 15_000
+/** How long a change of the network waits until the hosts have suspended failover. */
+const SUSPEND_MS = 15_000
 
-export interface FailoverService extends Service, ProtectionPort, RegistrationPort {
+export interface FailoverService
+  extends Service,
+    ProtectionPort,
+    ProtectionStatusPort,
+    SuspensionPort,
+    RegistrationPort {
   get(): Promise<FailoverState>
   /** Why this host cannot fence itself, while high availability is enabled. */
   fencingProblem(): string | undefined
   /** What happens to the protected VMs of this host, while they have lost their storage. */
   storageProblem(): string | undefined
+  isFenced(hostId: string): boolean
+  /** Of the failovers that this host carries out. */
+  stranded(): Stranded[]
   /** Throws `illegal_state` on a host without a cluster. */
   set(settings: FailoverSettings): Promise<FailoverState>
 }
@@ -85,14 +96,17 @@ export function createFailoverService(
   }
   const downtime = createPlannedDowntime({ ...options, core, store })
   let isShuttingDown = false
+  /** Why this host has asked not to be fenced. */
+  let suspension: string | undefined
   const fencing = createSelfFencing({
     ...parts,
     guard,
     protections,
     members: readMembers,
     etcdCluster: options.etcdCluster,
-    whySuspended: downtime.whySuspended,
-    isShuttingDown: () => isShuttingDown,
+    whySuspended: async () => suspension ?? (await downtime.whySuspended()),
+    // To the others, a host that may cut itself off for a while is one that reboots.
+    isShuttingDown: () => isShuttingDown || suspension !== undefined,
     bmcId: () => powerFencing.ownBmcId(),
     hasStorageFence: async vmIds => (await coverageOf(context, core.hostId, vmIds)) !== undefined,
   })
@@ -147,7 +161,18 @@ export function createFailoverService(
   })
   const storageProblem = () => lostStorage.statusOf(core.hostId)
 
+  const outlook = createOutlook({
+    ...options,
+    core,
+    protections,
+    changed,
+    lease: () => leases.get(core.hostId),
+    isEnabled: () => enabled === true && isMember(),
+  })
+  let updateOutlook = () => {}
+
   const noteLease = (hostId: string, found: Revised<Lease> | undefined) => {
+    if (hostId === core.hostId && found?.value.problem !== leases.get(hostId)?.lease.problem) updateOutlook()
     if (found === undefined) leases.delete(hostId)
     else leases.set(hostId, { lease: found.value, revision: found.revision })
     if (hostId !== core.hostId) return
@@ -158,7 +183,14 @@ export function createFailoverService(
     }
   }
   const surroundings = { isInContact: options.isInContact, isWitness: core.roles.isWitness }
+  let paused: ReadonlySet<string> = new Set()
+  const notePaused = (vmIds: readonly string[] = []) => {
+    const before = paused
+    paused = new Set(vmIds)
+    for (const id of paused.symmetricDifference(before)) changed(id)
+  }
   const tick = () => {
+    notePaused(isOn() ? guard.state().paused : [])
     if (!isOn()) {
       watch = new Map()
       heldLease = false
@@ -194,6 +226,7 @@ export function createFailoverService(
   const reviewNow = () => void reviewer?.run().catch(() => {})
 
   const startWorkers = () => {
+    updateOutlook = outlook.start()
     ticker = workers.add('ha-watch', {
       title: 'Watching the leases of hosts',
       everyMs: times.tickMs,
@@ -229,6 +262,11 @@ export function createFailoverService(
     })
   }
 
+  const protectionOf: ProtectionPort['protectionOf'] = vmId => {
+    const reason = enabled && isMember() ? protections.of(vmId) : undefined
+    return reason === undefined ? undefined : { protected: reason === null, reason }
+  }
+
   const get = async (): Promise<FailoverState> => {
     const settings = await store.settings()
     if (!settings.enabled) return { ...settings, hosts: [] }
@@ -244,6 +282,9 @@ export function createFailoverService(
   return {
     get,
     storageProblem,
+    stranded: distribution.stranded,
+    isFenced: hostId => leases.get(hostId)?.lease.fenced === true,
+    isPaused: vmId => paused.has(vmId),
     register: registrations.register,
     fencingProblem: () => (isOn() && !core.roles.isWitness(core.hostId) ? fencing.guardProblem() : undefined),
     async set(settings) {
@@ -253,9 +294,32 @@ export function createFailoverService(
     },
 
     activeGeneration: () => (enabled ? options.generation() : undefined),
-    protectionOf(vmId) {
-      const reason = enabled && isMember() ? protections.of(vmId) : undefined
-      return reason === undefined ? undefined : { protected: reason === null, reason }
+    protectionOf,
+    statusOf(vmId) {
+      const protection = protectionOf(vmId)
+      const reason = protection?.protected ? outlook.reasonOf(vmId) : undefined
+      return reason === undefined ? protection : { protected: false, reason, eligible: true }
+    },
+    async suspendFailover(during) {
+      const resume = () => {
+        suspension = undefined
+        reviewNow()
+      }
+      // Without a lease there is nothing to keep, and the change may be the repair.
+      if (!isOn() || !fencing.holdsLease()) return () => {}
+      suspension = `Failover is suspended during ${during}. Its VMs keep running if it is cut off.`
+      const late = AbortSignal.any([signal, AbortSignal.timeout(SUSPEND_MS)])
+      const isKnown = async () =>
+        (await store.lease(core.hostId))?.shuttingDown === true && (await fencing.isPublished())
+      try {
+        reviewNow()
+        await pollUntil(isKnown, { everyMs: POLL_MS, signal: late })
+        await downtime.untilOthersSuspend(late)
+      } catch (cause) {
+        resume()
+        throw new ApiError('unavailable', 'the cluster has not suspended failover for it', { cause })
+      }
+      return resume
     },
     async whyNotHere(vmId) {
       if (await lostStorage.isEvicted(vmId))

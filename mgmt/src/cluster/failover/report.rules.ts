@@ -15,6 +15,19 @@ export function spareVotes(members: readonly Pick<ClusterMember, 'status' | 'vot
   return responding - (Math.floor(voters.length / 2) + 1)
 }
 
+/** Why no VM of a host would restart if it failed now, whatever the other hosts have free. */
+export function whyNoFailoverOf(
+  hostId: string,
+  members: readonly Pick<ClusterMember, 'id' | 'status' | 'voter' | 'silentVoter'>[],
+  lease: Pick<Lease, 'problem'> | undefined,
+): string | undefined {
+  if (spareVotes(members) < 0) return 'There is no failover without quorum.'
+  const after = members.map(each => (each.id === hostId ? { ...each, status: 'unreachable' as const } : each))
+  if (spareVotes(after) < 0)
+    return 'The cluster loses quorum if its host fails, and there is no failover without quorum.'
+  return lease?.problem ?? undefined
+}
+
 const counted = (count: number) => `${count} protected ${count === 1 ? 'VM' : 'VMs'}`
 
 function ofFailedHost(listed: number, remaining: number, canRestart: boolean): string {

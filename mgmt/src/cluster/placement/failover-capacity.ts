@@ -45,8 +45,10 @@ function loadOf([hosts, all, zones]: Lists, starting: readonly StartingVm[] = []
     return { ...vm, state: { ...vm.state, power: 'running', highAvailability } }
   })
   const responding = hosts.filter(({ state }) => state.status !== 'offline')
+  // Those for which there is no capacity are not shown as protected, but count most.
   const running = vms.filter(
-    ({ state }) => state.highAvailability?.protected && !['off', 'crashed'].includes(state.power),
+    ({ state: { highAvailability, power } }) =>
+      (highAvailability?.protected || highAvailability?.eligible) && !['off', 'crashed'].includes(power),
   )
   const planned = starting.filter(({ id }) => !all.some(vm => vm.id === id))
   const incoming = planned.map(({ hostId, config: { cpus, memoryMiB } }) => ({ hostId, cpus, memoryMiB }))

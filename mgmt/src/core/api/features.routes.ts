@@ -40,6 +40,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'pool-holds': 5,
   'tag-projects': 5,
   'automatic-lock-out': 5,
+  'alert-history': 5,
   'guest-isolation': 5,
 }
 

@@ -57,7 +57,13 @@ async function setUp(pebbleOptions: Partial<PebbleOptions> = {}) {
     'interface-tuning': executor,
     kernel: executor,
   }
-  const changes = createChangeService(core, { bootId: 'boot', hostIds: () => [core.hostId], executors, graceMs: 0 })
+  const changes = createChangeService(core, {
+    bootId: 'boot',
+    hostIds: () => [core.hostId],
+    executors,
+    graceMs: 0,
+    suspendFailover: async () => () => {},
+  })
   await changes.start()
   const certificates = createCertificateService(store, changes, core.hostId)
   const challenges = createChallenges()

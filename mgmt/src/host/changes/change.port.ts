@@ -14,6 +14,8 @@ export interface ChangeExecutor {
   makePermanent(change: NewChange): Promise<void>
   /** Restores the previous settings; does nothing when nothing was applied. */
   revert(change: NewChange): Promise<void>
+  /** Why a client with this address could no longer reach the host itself. Another host can still forward its requests. */
+  whyLockedOut?(change: NewChange, address: string): string | undefined
 }
 
 /** Changes that can lock the administrator out. They are reverted unless they are confirmed. */

@@ -4,6 +4,7 @@ import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
 import { paginate } from '../../core/api/page.ts'
+import { forwardedBy } from '../../core/http/forwarded.ts'
 import { Change, ChangeList } from './change.schema.ts'
 import type { ChangeService } from './change.service.ts'
 
@@ -44,7 +45,7 @@ export function changeRoutes(changes: ChangeService): Routes {
       idempotent: false,
       run: async ({ id, request, reply }) => {
         try {
-          return await changes.confirm(id, request.connectedAtMs())
+          return await changes.confirm(id, request.connectedAtMs(), forwardedBy(request.raw)?.address)
         } catch (error) {
           // Closing the connection makes the client open a new one, which proves that the host is reachable.
           if (error instanceof ApiError && error.code === 'new_connection_required') request.endConnection(reply)

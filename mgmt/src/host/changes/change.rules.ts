@@ -1,4 +1,4 @@
-import type { Change, ChangeStatus } from './change.schema.ts'
+import type { Change, ChangeKind, ChangeStatus } from './change.schema.ts'
 
 /** Events in the life of a change. */
 export type ChangeEvent = 'applied' | 'confirm' | 'kept' | 'revert' | 'undone'
@@ -12,6 +12,18 @@ const NEXT: Record<ChangeStatus, Partial<Record<ChangeEvent, ChangeStatus>>> = {
   reverting: { undone: 'reverted' },
   confirmed: {},
   reverted: {},
+}
+
+/** Whether a mistake in it can cut a host off from its cluster until the revert, which comes later than fencing. */
+export const CAN_CUT_OFF: Readonly<Record<ChangeKind, boolean>> = {
+  'management-network': true,
+  'host-networks': true,
+  'interface-tuning': true,
+  // It does not apply to the ports of the cluster.
+  firewall: false,
+  certificate: false,
+  'host-name': false,
+  kernel: false,
 }
 
 /** The status after an event; undefined when the event is not possible. */

@@ -28,6 +28,9 @@ afterEach(async () => {
   await rm(dir, { recursive: true })
 })
 
+/** The titles of the tasks. */
+const reported: string[] = []
+
 /** A machine with one setting: the permanent value, and the current one. */
 function machine() {
   const state = { lasting: 'old', now: 'old' }
@@ -48,7 +51,7 @@ function machine() {
 
 async function service(
   executor: ChangeExecutor,
-  { bootId = 'boot-1', retryMs = 5, now = () => performance.now() } = {},
+  { bootId = 'boot-1', retryMs = 5, now = () => performance.now(), suspendFailover = async () => () => {} } = {},
 ) {
   const log = pino({ level: 'silent' })
   const core = {
@@ -58,6 +61,7 @@ async function service(
     workers: testWorkers(log),
     hostId: HOST,
     events: { resource: () => {} },
+    tasks: { start: async ({ title }: { title: string }) => void reported.push(title) },
   } as unknown as Core
   const executors = {
     'management-network': executor,
@@ -68,7 +72,15 @@ async function service(
     'interface-tuning': executor,
     kernel: executor,
   }
-  const changes = createChangeService(core, { bootId, hostIds: () => [HOST], executors, graceMs: 1, retryMs, now })
+  const changes = createChangeService(core, {
+    bootId,
+    hostIds: () => [HOST],
+    executors,
+    graceMs: 1,
+    retryMs,
+    now,
+    suspendFailover,
+  })
   open.push(changes)
   await changes.start()
   return changes
@@ -114,6 +126,33 @@ describe('a pending change', () => {
     expect((await changes.confirm(id, performance.now() + 1)).status).toBe('confirmed')
     expect(state).toEqual({ lasting: 'new', now: 'new' })
     expect(await codeOf(() => changes.revert(id, ADMIN))).toBe('illegal_state')
+  })
+
+  it('that can cut the host off is applied only while failover is suspended, and its revert is reported', async () => {
+    const { state, executor } = machine()
+    const steps: string[] = []
+    const suspendFailover = vi.fn(async () => {
+      steps.push(`suspend ${state.now}`)
+      return () => void steps.push(`resume ${state.now}`)
+    })
+    const changes = await service(executor, { suspendFailover })
+    await until(changes, (await changes.propose(wanting({ confirmWithinSeconds: 1 }), ADMIN)).id, 'reverted')
+    expect(steps).toEqual(['suspend old', 'resume old'])
+    expect(reported.at(-1)).toBe('Revert "a change", because it was not confirmed in time')
+
+    suspendFailover.mockRejectedValue(new Error('no response'))
+    const apply = vi.spyOn(executor, 'apply')
+    await until(changes, (await changes.propose(wanting(), ADMIN)).id, 'reverted')
+    expect(apply).not.toHaveBeenCalled()
+  })
+
+  it('cannot be confirmed through another host by a client that it locks out', async () => {
+    const whyLockedOut = (_: unknown, address: string) => (address === '192.0.2.1' ? undefined : 'Locked out.')
+    const changes = await service({ ...machine().executor, whyLockedOut })
+    const { id } = await changes.propose(wanting({ kind: 'firewall' }), ADMIN)
+    await until(changes, id, 'waiting')
+    await expect(changes.confirm(id, performance.now() + 1, '198.51.100.1')).rejects.toThrow('Locked out.')
+    expect((await changes.confirm(id, performance.now() + 1, '192.0.2.1')).status).toBe('confirmed')
   })
 
   it('is reverted automatically when it is not confirmed', async () => {

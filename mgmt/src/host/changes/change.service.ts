@@ -1,10 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import type { SuspensionPort } from '../../cluster/failover/protection.port.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { ChangeExecutor, ChangePort, ChangeStatusPort } from './change.port.ts'
 import {
   afterRestart,
+  CAN_CUT_OFF,
   type ChangeEvent,
   isOver,
   isProof,
@@ -17,7 +19,7 @@ import {
 import type { Change, ChangeKind } from './change.schema.ts'
 import { changeStore, type StoredChange } from './change.store.ts'
 
-export interface ChangeServiceOptions {
+export interface ChangeServiceOptions extends SuspensionPort {
   /** Identifies the current boot of the machine. */
   bootId: string
   hostIds: () => string[]
@@ -32,8 +34,11 @@ export interface ChangeServiceOptions {
 export interface ChangeService extends Service, ChangePort, ChangeStatusPort {
   /** The last change of each host. */
   list(): Change[]
-  /** Makes it permanent. Throws `not_found`, `illegal_state`, `new_connection_required`. */
-  confirm(id: string, connectedAtMs: number | undefined): Promise<Change>
+  /**
+   * Makes it permanent. `forwardedFor` is the address of a client whose request came through another host. Throws
+   * `not_found`, `illegal_state`, `new_connection_required`.
+   */
+  confirm(id: string, connectedAtMs: number | undefined, forwardedFor?: string): Promise<Change>
   /** Reverts it now. Throws `not_found`, `illegal_state`. */
   revert(id: string, requestor: Requestor): Promise<Change>
 }
@@ -43,6 +48,7 @@ interface Slot {
   revision: number
   appliedAtMs?: number
   timer?: NodeJS.Timeout
+  resumeFailover?: () => void
 }
 
 const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error))
@@ -86,6 +92,7 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
     if (status === undefined) throw new Error(`a change that is ${slot.change.status} cannot be ${event}`)
     const endedAt = isOver(status) ? new Date().toISOString() : null
     await save(slot, { ...slot.change, status, reason, endedAt })
+    if (status === 'confirmed') slot.resumeFailover?.()
     core.log.info({ change: slot.change.id, kind: slot.change.kind, status, reason }, 'pending change')
   }
 
@@ -99,23 +106,31 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
   }
   const wait = (ms: number) => delay(ms, undefined, { signal: workers.signal })
 
+  /** No request stands for an automatic revert in the timeline. The task comes afterwards, because it needs disk space. */
+  const report = async ({ title, reason }: StoredChange) => {
+    const spec = { kind: 'change.revert', title: `Revert "${title}", because ${reason}`, requestor: 'system' }
+    await core.tasks.start({ ...spec, targets: [] }, async ({ log }) => log('The previous settings are restored'))
+  }
+
   /**
    * Restores the previous settings, which may be the only way to reach the host again. Afterwards only the record is
    * retried: every revert reconfigures the network, and the disk may be full for long.
    */
-  const restore = async (slot: Slot) => {
+  const restore = async (slot: Slot, isAutomatic: boolean) => {
     let isReverted = false
     const run = async () => {
       if (!isReverted) await executors[slot.change.kind].revert(slot.change)
       isReverted = true
+      slot.resumeFailover?.()
       await advance(slot, 'undone')
+      if (isAutomatic) await report(slot.change).catch(err => core.log.warn({ err }, 'a revert is not in the timeline'))
     }
     const title = 'Reverting a change to the host'
     await workers.recover(`revert-change ${slot.change.hostId}`, { title, retryMs, maxRetryMs: retryMs, run }).done
   }
 
   /** Starts to revert a change. A full disk must not leave a host unreachable: then it is reverted without a record. */
-  const startRevert = async (slot: Slot, reason: string, afterMs = 0) => {
+  const startRevert = async (slot: Slot, reason: string, isAutomatic = true) => {
     const before = slot.change
     try {
       await advance(slot, 'revert', reason)
@@ -126,8 +141,8 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
     }
     clearTimeout(slot.timer)
     inBackground(async () => {
-      if (afterMs > 0) await wait(afterMs)
-      await restore(slot)
+      if (!isAutomatic) await wait(graceMs)
+      await restore(slot, isAutomatic)
     })
   }
 
@@ -135,6 +150,10 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
     await wait(graceMs)
     if (slot.change.status !== 'applying') return
     try {
+      if (CAN_CUT_OFF[slot.change.kind]) {
+        slot.resumeFailover = await options.suspendFailover('a pending change of its network')
+        if (slot.change.status !== 'applying') return slot.resumeFailover()
+      }
       await executors[slot.change.kind].apply(slot.change)
       slot.appliedAtMs = now()
       // Reverted while it was being applied: revert it again, because applying may have finished last.
@@ -181,7 +200,7 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
         const todo = afterRestart(found.change.status, found.change.bootId === bootId)
         if (todo.act === 'keep') await makePermanent(slot).catch(() => {})
         if (todo.act !== 'revert') continue
-        if (found.change.status === 'reverting') inBackground(() => restore(slot))
+        if (found.change.status === 'reverting') inBackground(() => restore(slot, false))
         else await startRevert(slot, todo.reason)
         // The previous settings are restored before other services start.
         await Promise.race([Promise.all(working), wait(retryMs)])
@@ -220,9 +239,12 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
       return view(slot)
     },
 
-    async confirm(id, connectedAtMs) {
+    async confirm(id, connectedAtMs, forwardedFor) {
       const slot = require(id)
-      const reason = whyNotConfirm(slot.change.status)
+      const { change } = slot
+      const lockOut =
+        forwardedFor === undefined ? undefined : executors[change.kind].whyLockedOut?.(change, forwardedFor)
+      const reason = whyNotConfirm(change.status) ?? lockOut
       if (reason !== undefined) throw new ApiError('illegal_state', reason)
       const { appliedAtMs = Number.POSITIVE_INFINITY } = slot
       if (!isProof({ connectedAtMs, appliedAtMs })) {
@@ -241,7 +263,7 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
       const slot = require(id)
       const reason = whyNotRevert(slot.change.status)
       if (reason !== undefined) throw new ApiError('illegal_state', reason)
-      await startRevert(slot, `${name} reverted it`, graceMs)
+      await startRevert(slot, `${name} reverted it`, false)
       return view(slot)
     },
   }

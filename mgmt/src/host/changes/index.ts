@@ -7,9 +7,14 @@ import { type ChangeService, createChangeService } from './change.service.ts'
 
 export async function changesFeature(
   { core }: FeatureContext,
-  { hosts }: Ports,
+  ports: Ports,
   executors: Record<ChangeKind, ChangeExecutor>,
 ): Promise<Feature<ChangeService>> {
-  const service = createChangeService(core, { bootId: await readBootId(), hostIds: hosts.hostIds, executors })
+  const service = createChangeService(core, {
+    bootId: await readBootId(),
+    hostIds: ports.hosts.hostIds,
+    executors,
+    suspendFailover: during => ports.protection.suspendFailover(during),
+  })
   return { service, routes: [changeRoutes(service)], background: { changes: service } }
 }

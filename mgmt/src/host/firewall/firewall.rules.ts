@@ -1,3 +1,4 @@
+import { inNetworks } from '../../core/lib/ip.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { FirewallConfig } from './firewall.schema.ts'
 
@@ -21,4 +22,9 @@ export function firewallTitle({ sources }: FirewallConfig, hostName: string): st
   const [first, ...more] = sources
   if (first === undefined) return `Management access to ${hostName}: from all networks`
   return `Management access to ${hostName}: from ${first}${more.length === 0 ? '' : ` and ${more.length} more`}`
+}
+
+export function whyLockedOut({ sources }: FirewallConfig, address: string): string | undefined {
+  if (sources.length === 0 || inNetworks(sources)(address)) return undefined
+  return `These rules do not allow your address, ${address}, and you reach this host only through another one. Confirm them at the host's own address, from a network that they allow.`
 }

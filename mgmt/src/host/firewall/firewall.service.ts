@@ -4,7 +4,7 @@ import type { Change } from '../changes/change.schema.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import { requireHost } from '../overview/host.rules.ts'
 import type { FirewallDriver } from './firewall.driver.ts'
-import { firewallFile, firewallTitle, OPEN } from './firewall.rules.ts'
+import { firewallFile, firewallTitle, OPEN, whyLockedOut } from './firewall.rules.ts'
 import { type Firewall, FirewallConfig } from './firewall.schema.ts'
 
 export interface FirewallService extends Service {
@@ -58,5 +58,6 @@ export function firewallExecutor(driver: FirewallDriver): ChangeExecutor {
       driver.apply(hostId, FirewallConfig.parse(wanted), confirmWithinSeconds),
     makePermanent: ({ hostId, wanted }) => driver.makePermanent(hostId, FirewallConfig.parse(wanted)),
     revert: ({ hostId }) => driver.revert(hostId),
+    whyLockedOut: ({ wanted }, address) => whyLockedOut(FirewallConfig.parse(wanted), address),
   }
 }

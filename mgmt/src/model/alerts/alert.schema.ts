@@ -40,7 +40,7 @@ export const Alert = z.strictObject({
   message: z.string().meta({ description: 'what it means and what to do' }),
   resource: ResourceRef,
   page: z.string().meta({ description: 'page of the web UI that shows more' }),
-  raisedAt: Timestamp,
+  raisedAt: Timestamp.meta({ description: 'when the problem began; most are only reported after they have lasted' }),
   endedAt: Timestamp.nullable().meta({ description: 'null while the alert is active' }),
   changedAt: Timestamp,
   acknowledged: Acknowledgement.nullable(),

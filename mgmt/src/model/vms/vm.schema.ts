@@ -168,9 +168,19 @@ export const VmState = z.strictObject({
     description: 'what the running guest has, if that is more than the config says; quotas and placement count it',
   }),
   guestAgent: z.boolean().optional().meta({ description: 'true when a guest agent has responded in it before' }),
-  highAvailability: z.strictObject({ protected: z.boolean(), reason: z.string().nullable() }).optional().meta({
-    description: 'whether it starts on another host when its own fails, and if not, why; absent while that is off',
-  }),
+  highAvailability: z
+    .strictObject({
+      protected: z.boolean(),
+      reason: z.string().nullable(),
+      eligible: z.literal(true).optional().meta({
+        description: 'present if only quorum, capacity or a rule keeps it from being protected at the moment',
+      }),
+    })
+    .optional()
+    .meta({
+      description:
+        'whether it would start on another host if its own failed now, and if not, why; absent while that is off',
+    }),
   protections: z.array(Protection).optional().meta({
     description: 'what a request can only end with `acceptLoss`; absent if its host does not report it',
   }),

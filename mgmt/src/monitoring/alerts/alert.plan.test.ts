@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { AlertKind } from '../../model/alerts/alert.schema.ts'
 import { planAlerts, type Seen, type Situation } from './alert.plan.ts'
-import { TIMING } from './conditions.rules.ts'
 import type { StoredAlert } from './stored-alert.schema.ts'
 
 const ID = '0198c0de-0000-7000-8000-000000000001'
@@ -48,7 +47,7 @@ describe('alerts', () => {
     const seen = [problem('host-unreachable')]
     expect(cluster.at(0, seen).alert).toBeUndefined()
     expect(cluster.at(MINUTE - 1, seen).alert).toBeUndefined()
-    expect(cluster.at(MINUTE, seen).alert).toMatchObject({ raisedAt: new Date(MINUTE).toISOString(), endedAt: null })
+    expect(cluster.at(MINUTE, seen).alert).toMatchObject({ raisedAt: new Date(0).toISOString(), endedAt: null })
     expect(cluster.at(2 * MINUTE, seen).writes).toBe(0)
     expect(cluster.at(3 * MINUTE, []).alert?.endedAt).toBe(new Date(3 * MINUTE).toISOString())
     expect(cluster.at(4 * MINUTE, []).writes).toBe(0)
@@ -62,18 +61,31 @@ describe('alerts', () => {
     }
   })
 
-  it('continue when the problem returns soon, and keep the acknowledgement; later it is another occurrence', () => {
+  it('are a new occurrence when the problem returns, however soon', () => {
     const cluster = timeline()
-    const quiet = TIMING.mirror.quiet * 1000
     cluster.at(0, [problem('mirror')])
     cluster.acknowledge()
     cluster.at(MINUTE, [])
-    const back = cluster.at(MINUTE + quiet - 1, [problem('mirror')]).alert
-    expect(back).toMatchObject({ raisedAt: new Date(0).toISOString(), endedAt: null, acknowledged: { by: 'admin' } })
-    cluster.at(DAY, [])
-    const again = cluster.at(DAY + quiet, [problem('mirror')]).alert
-    expect(again).toMatchObject({ acknowledged: null, endedAt: null, raisedAt: new Date(DAY + quiet).toISOString() })
-    expect(again?.earlier).toEqual([{ raisedAt: new Date(0).toISOString(), endedAt: new Date(DAY).toISOString() }])
+    const again = cluster.at(MINUTE + 1, [problem('mirror')]).alert
+    expect(again).toMatchObject({ acknowledged: null, endedAt: null, raisedAt: new Date(MINUTE + 1).toISOString() })
+    expect(again?.earlier).toEqual([{ raisedAt: new Date(0).toISOString(), endedAt: new Date(MINUTE).toISOString() }])
+  })
+
+  it('have the time at which the problem began, but none before the end of the previous one', () => {
+    const cluster = timeline()
+    const since = new Date(MINUTE).toISOString()
+    expect(cluster.at(2 * MINUTE, [problem('mirror', { since })]).alert?.raisedAt).toBe(since)
+    cluster.at(3 * MINUTE, [])
+    expect(cluster.at(4 * MINUTE, [problem('mirror', { since })]).alert?.raisedAt).toBe(
+      new Date(3 * MINUTE + 1).toISOString(),
+    )
+  })
+
+  it('are neither raised nor resolved by a host that is in doubt', () => {
+    const cluster = timeline()
+    expect(cluster.at(0, [problem('vm', { isInDoubt: true })]).writes).toBe(0)
+    cluster.at(MINUTE, [problem('vm')])
+    expect(cluster.at(2 * MINUTE, [problem('vm', { isInDoubt: true })]).alert?.endedAt).toBeNull()
   })
 
   it('stay while nobody can tell whether the problem has ended', () => {

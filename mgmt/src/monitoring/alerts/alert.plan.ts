@@ -1,4 +1,4 @@
-import { type Alert, Severity } from '../../model/alerts/alert.schema.ts'
+import { isWorse } from '../../model/alerts/alert.rules.ts'
 import { TIMING } from './conditions.rules.ts'
 import type { Problem } from './problems.rules.ts'
 import type { StoredAlert } from './stored-alert.schema.ts'
@@ -34,10 +34,6 @@ const TEXT_MS = 600_000
 const ms = (time: string) => Date.parse(time)
 const iso = (time: number) => new Date(time).toISOString()
 
-/** Whether an alert is resolved for good. Until then, a recurrence of its problem reopens it. */
-const isOver = ({ kind, endedAt }: Pick<StoredAlert, 'kind' | 'endedAt'>, now: number, scale: number): boolean =>
-  endedAt !== null && now - ms(endedAt) >= TIMING[kind].quiet * 1000 * scale
-
 const textOf = ({ severity, title, message, resource, page }: Omit<Problem, 'kind' | 'subject'>) => ({
   severity,
   title,
@@ -46,20 +42,16 @@ const textOf = ({ severity, title, message, resource, page }: Omit<Problem, 'kin
   page,
 })
 
-export const isWorse = (now: Pick<Alert, 'severity'>, before: Pick<Alert, 'severity'>): boolean =>
-  Severity.options.indexOf(now.severity) > Severity.options.indexOf(before.severity)
-
 /** The acknowledgement was for a lower severity, and would hide the escalation. */
 const continued = (known: StoredAlert, { problem, hostId }: Seen, now: number): StoredAlert => ({
   ...known,
   ...textOf(problem),
   hostId,
-  endedAt: null,
   changedAt: iso(now),
   acknowledged: isWorse(problem, known) ? null : known.acknowledged,
 })
 
-/** How the stored alerts have to change. Pure. */
+/** How the stored alerts have to change. A problem that returns is a new occurrence, however soon. Pure. */
 export function planAlerts({ stored, seen, isObserved, since, now, trustedNow = now, scale }: Situation): {
   puts: StoredAlert[]
   removals: string[]
@@ -81,15 +73,14 @@ export function planAlerts({ stored, seen, isObserved, since, now, trustedNow = 
     }
     // An alert for a one-time event is not raised again.
     if (known !== undefined && isEvent) continue
-    if (known !== undefined && !isOver(known, now, scale)) {
-      puts.push(continued(known, each, now))
-      continue
-    }
+    if (problem.isInDoubt) continue
     const from = since.get(id) ?? now
     if (now - from < (problem.raiseAfter ?? raiseAfter) * 1000 * scale) {
       waiting.set(id, from)
       continue
     }
+    // Clocks of hosts differ, and an occurrence must not begin before the previous one has ended.
+    const began = Math.max(Math.min(problem.since ? ms(problem.since) : from, from), ms(known?.endedAt ?? iso(-1)) + 1)
     const before = known?.endedAt ? [{ raisedAt: known.raisedAt, endedAt: known.endedAt }] : []
     const earlier = [...(known?.earlier ?? []), ...before].filter(({ endedAt }) => trustedNow - ms(endedAt) < KEEP_MS)
     puts.push({
@@ -98,7 +89,7 @@ export function planAlerts({ stored, seen, isObserved, since, now, trustedNow = 
       hostId,
       kind: problem.kind,
       ...text,
-      raisedAt: iso(now),
+      raisedAt: iso(began),
       endedAt: null,
       changedAt: iso(now),
       acknowledged: null,
@@ -108,7 +99,8 @@ export function planAlerts({ stored, seen, isObserved, since, now, trustedNow = 
   const present = new Set(seen.map(({ id }) => id))
   for (const alert of stored) {
     if (present.has(alert.id) || !isObserved(alert)) continue
-    if (alert.endedAt === null) puts.push({ ...alert, endedAt: iso(now), changedAt: iso(now) })
+    if (alert.endedAt === null)
+      puts.push({ ...alert, endedAt: iso(Math.max(now, ms(alert.raisedAt) + 1)), changedAt: iso(now) })
   }
   const removals = stored
     .filter(({ endedAt }) => endedAt !== null && trustedNow - ms(endedAt) > KEEP_MS)

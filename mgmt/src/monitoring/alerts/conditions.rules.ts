@@ -3,7 +3,7 @@ import type { AlertKind } from '../../model/alerts/alert.schema.ts'
 interface Timing {
   /** How long the problem must persist before an alert is raised. */
   raiseAfter: number
-  /** A recurrence within this time after it was resolved counts as the same occurrence. */
+  /** A problem that returns within this time is flapping, and is only reported as resolved after this time. */
   quiet: number
   /** A one-time event that never resolves: it stays for a day, or until it is acknowledged. */
   isEvent?: true

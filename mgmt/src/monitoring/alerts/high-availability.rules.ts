@@ -1,7 +1,8 @@
 import type { Bmc } from '../../cluster/failover/bmc/bmc.schema.ts'
+import type { Stranded } from '../../cluster/failover/protection.port.ts'
 import type { PoolFencing } from '../../cluster/failover/storage/storage-fencing.schema.ts'
 import type { FailoverCapacity } from '../../cluster/placement/failover-capacity.schema.ts'
-import type { Task } from '../../core/tasks/task.schema.ts'
+import { nameSome } from '../../core/lib/name-some.ts'
 import type { VmAtRisk } from '../../vms/failover/failover.port.ts'
 import type { Problem } from './problems.rules.ts'
 
@@ -112,21 +113,34 @@ export function storageFencingProblems({ poolId, poolName, hosts }: PoolFencing)
   ]
 }
 
-/** One alert a day for each VM that was restarted after it had crashed. */
-export function restartProblems(tasks: readonly Task[]): Problem[] {
-  const all = tasks.flatMap(({ targets: [vm], createdAt }): Problem[] =>
-    vm === undefined
-      ? []
-      : [
-          {
-            ...ofVm(vm),
-            kind: 'vms-restarted',
-            severity: 'warning',
-            subject: `${vm.id} ${createdAt.slice(0, 10)}`,
-            title: `High availability restarted ${vm.name}`,
-            message: 'It had stopped unexpectedly. Check its serial console output and the logs of its host.',
-          },
-        ],
-  )
-  return [...new Map(all.map(problem => [problem.subject, problem])).values()]
+/** Protected VMs of a failed host for which there is no other host. */
+export function strandedProblem({ host, taskId, vms }: Stranded): Problem {
+  const names = nameSome(vms.map(({ name }) => name))
+  const reasons = vms.slice(0, 3).map(({ reason }) => reason)
+  return {
+    resource: { kind: 'hosts', ...host },
+    page: `/tasks?task=${taskId}`,
+    kind: 'service',
+    severity: 'critical',
+    subject: `${host.id} failover`,
+    title: `High availability cannot restart ${names} of ${host.name}`,
+    message: `${reasons.join(' ')} It keeps trying until another host can take over, or ${host.name} is back.`,
+    raiseAfter: 15,
+  }
+}
+
+export function pausedProblems({ id, name }: { id: string; name: string }, vmNames: readonly string[]): Problem[] {
+  if (vmNames.length === 0) return []
+  return [
+    {
+      resource: { kind: 'hosts', id, name },
+      page: '/cluster?tab=availability',
+      kind: 'service',
+      severity: 'critical',
+      subject: `${id} paused VMs`,
+      title: `High availability has paused ${nameSome(vmNames)} on ${name}`,
+      message: `${name} has lost quorum or storage. The VMs resume when that is restored, unless other hosts have restarted them by then.`,
+      raiseAfter: 0,
+    },
+  ]
 }

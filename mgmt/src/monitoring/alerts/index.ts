@@ -16,7 +16,8 @@ export function alertsFeature({ core, sim, health }: FeatureContext, ports: Port
   const stopped = stoppedHosts(core.store, core.hostId)
   const observer = createObserver(core, ports.monitoring, { health, stopped, scale: times.scale })
   const isInCluster = async () => (await ports.monitoring.cluster()).id !== null
-  const service = createAlertService(core, { store, observer, stopped, isInCluster }, times)
+  const history = () => ports.alertHistory
+  const service = createAlertService(core, { store, observer, stopped, history, isInCluster }, times)
   const rules = alertRulesFeature(core)
   return {
     service,

@@ -11,7 +11,7 @@ export function channelProblems({ id, name, state: { failure } }: NotificationCh
       resource: { kind: 'notification-channels', id, name },
       page: '/alerts?tab=notifications',
       title: `Notifications to ${name} are failing`,
-      message: `${failure.message} Temporary failures are retried automatically.`,
+      message: `${failure.message} Messages are retried automatically. The alert resolves when a message or a test gets through.`,
     },
   ]
 }

@@ -13,7 +13,7 @@ function observerOn(hostId: string, port: object = {}) {
   const all = { cluster: async () => cluster, hosts: () => [online(hostId)], ...port } as unknown as MonitoringPort
   const stopped = { note: async () => {}, all: async () => new Map<string, string>() }
   const health = () => Promise.reject(new Error('not known'))
-  return createObserver({ hostId, log: pino({ enabled: false }) }, all, { health, stopped, scale: 0.001 })
+  return createObserver({ hostId, log: pino({ enabled: false }) }, all, { health, stopped, scale: 0 })
 }
 
 it('a source that hangs is asked once, and does not hold back the others', async () => {
@@ -95,5 +95,12 @@ it('a task that fails again and again is one problem a day', async () => {
   const task = (id: string, vm: string) => ({ id, kind: 'vm.snapshot', title: id, targets: [{ id: vm }], createdAt })
   const failedTasks = () => [task('newest', 'web'), task('older', 'web'), task('other', 'db')]
   const { seen } = await observerOn('alpha', { failedTasks, takeOvers: () => [], restarts: () => [] }).observe()
-  expect(seen.map(({ problem }) => problem.page)).toEqual(['/tasks?task=newest', '/tasks?task=other'])
+  expect(seen.map(({ problem }) => problem)).toMatchObject([
+    {
+      page: '/tasks?task=newest',
+      title: 'Failed on alpha: newest, and 1 more',
+      message: expect.stringContaining('older'),
+    },
+    { page: '/tasks?task=other', title: 'Failed on alpha: other' },
+  ])
 })

@@ -16,6 +16,8 @@ import type { StoppedHosts } from './stopped-hosts.ts'
 const SOURCE_TIMEOUT_MS = 10_000
 /** The cluster may stay read-only until just before the next observation. */
 const READ_ONLY_MARGIN_MS = 30_000
+/** After a start or a loss of quorum, a host needs a moment to reach the others and to update its copy of the store. */
+const CATCH_UP_MS = 30_000
 
 /** A stable id, so that two hosts that see the same problem write the same record. */
 const alertId = ({ kind, subject }: Pick<Problem, 'kind' | 'subject'>) => idFromName(`${kind} ${subject}`)
@@ -50,6 +52,7 @@ export function createObserver(
   const failing = failingChecks(core.log)
   const running = new Set<string>()
   let readOnlyAt = 0
+  let cutOffAt = performance.now()
 
   const poll = async ({ key, name, hostId, kinds, every, check }: Check): Promise<void> => {
     const before = results.get(key)
@@ -63,16 +66,19 @@ export function createObserver(
 
   return {
     /** Resolves with all current problems, and with whether this host reports those of the cluster. */
-    async observe(): Promise<Pick<Situation, 'seen' | 'isObserved'> & { isReporter: boolean }> {
+    async observe(): Promise<Pick<Situation, 'seen' | 'isObserved'> & { isReporter: boolean; hasQuorum: boolean }> {
       const cluster = await port.cluster()
       if (cluster.readOnlyReason !== null) readOnlyAt = Date.now() + READ_ONLY_MARGIN_MS
-      const isFirst = isReporter(cluster)
+      if (cluster.readOnlyReason !== null) cutOffAt = performance.now()
+      const caughtUpForMs = performance.now() - cutOffAt - CATCH_UP_MS * scale
+      const isFirst = isReporter(cluster) && (cluster.id === null || caughtUpForMs >= 0)
+      const shared = { stopped, caughtUpAt: Date.now() - caughtUpForMs }
       const hosts = port.hosts().filter(({ state }) => state.status === 'online')
       const own = hosts.find(({ id }) => id === core.hostId)
       const checks = [
         ...hosts.flatMap(host => checksOf(host.id, sourcesOfHost(host, port))),
         ...(own ? checksOf(own.id, ownSources(own, port, health, cluster, readOnlyAt)) : []),
-        ...(isFirst ? checksOf(null, sharedSources(port, cluster, stopped)) : []),
+        ...(isFirst ? checksOf(null, sharedSources(port, cluster, shared)) : []),
       ]
       if (!isFirst) for (const [key, { hostId }] of results) if (hostId === null) results.delete(key)
       const polled = Promise.all(checks.map(poll))
@@ -88,6 +94,7 @@ export function createObserver(
         isObserved: ({ kind, hostId }) =>
           isOrphan(hostId) || known.some(result => result.hostId === hostId && result.kinds.includes(kind)),
         isReporter: isFirst,
+        hasQuorum: cluster.readOnlyReason === null,
       }
     },
   }

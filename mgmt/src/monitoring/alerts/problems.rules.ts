@@ -1,7 +1,6 @@
 import type { Certificate } from '../../auth/auth.schema.ts'
 import type { ClusterMember } from '../../cluster/cluster.schema.ts'
 import type { Metrics, ResourceRef } from '../../core/api/common.schema.ts'
-import type { Task } from '../../core/tasks/task.schema.ts'
 import { judgeDisk } from '../../host/hardware/inventory.rules.ts'
 import type { InventoryDisk } from '../../host/hardware/inventory.schema.ts'
 import { describeLoss } from '../../host/mirror/loss.rules.ts'
@@ -25,6 +24,10 @@ export interface Problem extends Pick<Alert, 'kind' | 'severity' | 'title' | 'me
   subject: string
   /** In seconds; overrides the default of its kind. */
   raiseAfter?: number
+  /** When it began, if that is known to be before it was found. */
+  since?: string | undefined
+  /** This host may be out of date about it, so it raises no alert. Nor does it resolve one. */
+  isInDoubt?: boolean
 }
 
 type Named = Pick<ResourceRef, 'id' | 'name'>
@@ -42,9 +45,12 @@ const ofHost = ({ id, name }: Named, tab?: string) => ({
 const refOf = <K extends ResourceRef['kind']>(kind: K, { id, name }: Named) => ({ kind, id, name })
 
 /** `stoppedAt` is set for a host that was shut down, and has not returned. */
-export function absence(member: Pick<ClusterMember, 'id' | 'name' | 'role'>, stoppedAt: string | undefined): Problem {
+export function absence(
+  member: Pick<ClusterMember, 'id' | 'name' | 'role'>,
+  { stoppedAt, since, isFenced }: { stoppedAt: string | undefined; since: string | undefined; isFenced: boolean },
+): Problem {
   const { id, name } = member
-  const where = { ...ofHost({ id, name }), page: pageOf.cluster }
+  const where = { ...ofHost({ id, name }), page: pageOf.cluster, since: stoppedAt ?? since }
   if (stoppedAt !== undefined)
     return {
       ...where,
@@ -53,7 +59,10 @@ export function absence(member: Pick<ClusterMember, 'id' | 'name' | 'role'>, sto
       title: `${name} is off`,
       message: 'It was shut down or restarted, and has not come back. Power it on, or check its console.',
     }
-  const effect = runsVms(member) ? 'Its virtual machines may still be running.' : 'The witness cannot vote.'
+  const ofVms = isFenced
+    ? 'It is fenced, so its protected VMs no longer run there. Its other VMs may still be running.'
+    : 'Its virtual machines may still be running.'
+  const effect = runsVms(member) ? ofVms : 'The witness cannot vote.'
   return {
     ...where,
     kind: 'host-unreachable',
@@ -333,47 +342,4 @@ export function vmProblems({ id, name, state }: Vm): Problem[] {
   const title = state.power === 'crashed' ? `${name} stopped unexpectedly` : `${name} was paused`
   const where = { resource: refOf('vms', { id, name }), page: `/vms/${id}`, subject: id }
   return [{ ...where, kind: 'vm', severity: 'critical', title, message: state.problem }]
-}
-
-const ofTask = (task: Task, host: Named) => ({
-  resource: refOf('hosts', host),
-  page: `/tasks?task=${task.id}`,
-  subject: task.id,
-})
-
-/** VMs of a failed host that high availability restarted on other hosts. */
-export function failoverProblem(task: Task, host: Named): Problem {
-  const started = task.log.map(({ message }) => message).filter(message => message.includes(' starts on '))
-  const outcome = task.status === 'succeeded' ? 'restarted the' : 'has not restarted all'
-  const others = 'Its VMs that are not protected stay down until it returns, or until you recover them.'
-  return {
-    ...ofTask(task, host),
-    kind: 'vms-restarted',
-    severity: 'warning',
-    title: `High availability ${outcome} protected VMs of ${task.targets[0]?.name ?? 'a failed host'}`,
-    message: `${started.length === 0 ? 'See the log of the task' : started.join('; ')}. ${others}`,
-  }
-}
-
-/**
- * Failures of tasks that the service started itself, newest first: no user is watching them. A task that fails
- * repeatedly, such as an hourly snapshot, raises one alert a day.
- */
-export function failedTaskProblems(tasks: readonly Task[], host: Named): Problem[] {
-  const all = tasks.map(
-    (task): Problem => ({
-      ...ofTask(task, host),
-      kind: 'task',
-      severity: 'warning',
-      title: `Failed on ${host.name}: ${task.title}`,
-      subject: `${host.id} ${task.kind} ${task.targets[0]?.id} ${task.createdAt.slice(0, 10)}`,
-      message: task.error?.message ?? 'See the log of the task.',
-      ...(task.kind === 'audit.verify' &&
-        task.error?.code === 'illegal_state' && {
-          severity: 'critical',
-          title: 'The audit log failed its verification',
-        }),
-    }),
-  )
-  return all.filter(({ subject }, index) => all.findIndex(other => other.subject === subject) === index)
 }

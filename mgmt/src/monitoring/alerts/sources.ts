@@ -15,9 +15,10 @@ import {
   bmcProblems,
   capacityProblems,
   lostStorageProblems,
-  restartProblems,
+  pausedProblems,
   riskProblem,
   storageFencingProblems,
+  strandedProblem,
 } from './high-availability.rules.ts'
 import { clockJumpProblems, damageProblem, shortageProblems } from './host-state.rules.ts'
 import { isolationProblems, reachProblem } from './isolation.rules.ts'
@@ -33,6 +34,7 @@ import { databaseProblems, limitProblems } from './shared-limits.rules.ts'
 import { siteProblems } from './sites.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 import { nvmeProblems } from './storage-paths.rules.ts'
+import { failedTaskProblems, failoverProblems, restartProblems } from './tasks.rules.ts'
 import { feedProblems } from './update-feed.rules.ts'
 import { upsProblems } from './ups.rules.ts'
 import { deepChainProblems, hungVmProblems } from './vm-health.rules.ts'
@@ -49,7 +51,7 @@ export interface Source {
 
 const MINUTE = 60
 const LOAD_SECONDS = 600
-/** A failover that takes longer has not found a host for every VM. */
+/** The event of a failover does not wait longer for VMs that have found no host. */
 const TAKE_OVER_MS = 120_000
 
 /** These health checks have alerts of their own. */
@@ -156,6 +158,11 @@ export function ownSources(
       check: async () => workerProblems(host, (await health()).workers, { now: Date.now(), readOnlyAt }),
     },
     fencing: { kinds: ['service'], every: 0, check: () => problems.fencingProblems(host, port.fencingProblem()) },
+    failover: {
+      kinds: ['service'],
+      every: 0,
+      check: () => [...pausedProblems(host, port.fencedVmNames()), ...port.stranded().map(strandedProblem)],
+    },
     'lost storage': { kinds: ['service'], every: 0, check: () => lostStorageProblems(host, port.lostStorage()) },
     'zone latency': {
       kinds: ['service'],
@@ -201,11 +208,13 @@ export function ownSources(
     VMs: {
       kinds: ['vm'],
       every: MINUTE / 4,
-      check: async () => [
-        ...port.vmsIn('crashed', 'paused').flatMap(problems.vmProblems),
-        ...port.vmsIn('unknown').flatMap(hungVmProblems),
-        ...(await port.vmsAtRisk()).map(riskProblem),
-      ],
+      async check() {
+        const stopped = port.vmsIn('crashed', 'paused').flatMap(problems.vmProblems)
+        const found = [...stopped, ...port.vmsIn('unknown').flatMap(hungVmProblems)]
+        // The guard pauses and kills VMs that run on other hosts by now.
+        const judged = found.map(async each => ({ ...each, isInDoubt: await port.mayHaveFailedOver(each.resource.id) }))
+        return [...(await Promise.all(judged)), ...(await port.vmsAtRisk()).map(riskProblem)]
+      },
     },
     'backing files': {
       kinds: ['vm'],
@@ -229,19 +238,23 @@ export function ownSources(
       kinds: ['task', 'vms-restarted'],
       every: MINUTE,
       check: () => [
-        ...problems.failedTaskProblems(port.failedTasks().filter(isRecent), host),
+        ...failedTaskProblems(port.failedTasks().filter(isRecent), host),
         ...restartProblems(port.restarts().filter(isRecent)),
         ...port
           .takeOvers()
           .filter(task => isRecent(task) && (task.endedAt ?? Date.now() - Date.parse(task.createdAt) > TAKE_OVER_MS))
-          .map(task => problems.failoverProblem(task, host)),
+          .flatMap(task => failoverProblems(task, host)),
       ],
     },
   }
 }
 
-/** Cluster-wide problems, which only one host reports. */
-export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: StoppedHosts): Record<string, Source> {
+/** Cluster-wide problems, which only one host reports. It has had quorum since `caughtUpAt`. */
+export function sharedSources(
+  port: MonitoringPort,
+  cluster: Cluster,
+  { stopped, caughtUpAt }: { stopped: StoppedHosts; caughtUpAt: number },
+): Record<string, Source> {
   const copiesOf = async (pool: Pool) => {
     try {
       return problems.copiesProblems(pool, await port.disksOfPool(pool.id))
@@ -265,8 +278,15 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       every: 0,
       async check() {
         const missing = cluster.members.filter(({ status }) => status === 'unreachable')
-        const since = missing.length === 0 ? undefined : await stopped.all()
-        return missing.map(member => problems.absence(member, since?.get(member.id)))
+        const stops = missing.length === 0 ? undefined : await stopped.all()
+        return missing.map(({ since, ...member }) =>
+          problems.absence(member, {
+            stoppedAt: stops?.get(member.id),
+            // Until then, this host may have been the one that was cut off.
+            since: since !== null && Date.parse(since) > caughtUpAt ? since : undefined,
+            isFenced: port.isFenced(member.id),
+          }),
+        )
       },
     },
     pools: {

@@ -11,6 +11,7 @@ import type { SentLog, SentLogEntry } from './sent-log.schema.ts'
 
 /** A problem that returns within this time causes no message. */
 const SETTLE_MS = 60_000
+const quietMs = (kind: AlertKind) => Math.max(SETTLE_MS, TIMING[kind].quiet * 1000)
 const [FIRST_RETRY_MS, LAST_RETRY_MS] = [5_000, 300_000]
 const ATTEMPTS_PER_HOST = 2
 
@@ -35,6 +36,18 @@ function covers(silence: SilenceConfig, alert: TaggedAlert): boolean {
 
 export const isSilenced = (alert: TaggedAlert, silences: readonly SilenceConfig[], now: number): boolean =>
   silences.some(silence => silenceStatus(silence, now) === 'active' && covers(silence, alert))
+
+/** Whether the alert has returned so soon after its previous end that its messages are damped. */
+function isFlapping({ kind, raisedAt, earlier }: Alert, scale: number): boolean {
+  const previous = earlier.at(-1)
+  return previous !== undefined && Date.parse(raisedAt) - Date.parse(previous.endedAt) < quietMs(kind) * scale
+}
+
+/** How long its end has to last before it is reported. A user who has acknowledged it is waiting for that. */
+function settleMs(alert: Alert, scale: number): number {
+  if (alert.acknowledged !== null) return 0
+  return (isFlapping(alert, scale) ? quietMs(alert.kind) : SETTLE_MS) * scale
+}
 
 export interface DeliverySituation {
   channel: { id: string; config: Pick<ChannelConfig, 'type' | 'minSeverity' | 'tags' | 'tagProjects' | 'sendResolved'> }
@@ -64,13 +77,14 @@ export function owedTo({ channel, notified, alerts, silences, now, scale }: Deli
   for (const alert of alerts) {
     const entry = notified[alert.id]
     if (alert.endedAt === null) {
-      const isNew = entry === undefined || entry.raisedAt < alert.raisedAt
+      // With an entry, the last message says that it is active, even if it is about an earlier occurrence.
+      const isNew = entry === undefined || (entry.raisedAt < alert.raisedAt && !isFlapping(alert, scale))
       if ((isNew || rankOf(alert.severity) > rankOf(entry.severity)) && isRouted(alert)) due.push(alert)
       continue
     }
     // An end before the entry is that of an earlier occurrence.
     if (entry === undefined || alert.endedAt < entry.raisedAt) continue
-    if (now - Date.parse(alert.endedAt) < SETTLE_MS * scale) continue
+    if (now - Date.parse(alert.endedAt) < settleMs(alert, scale)) continue
     if (entry.severity === null ? isRouted(alert) : wantsEnd(alert)) due.push(alert)
     else obsolete.push(alert.id)
   }

@@ -53,15 +53,20 @@ const silenced = (config = {}) => ({
 })
 const ownDatabases = { tags: ['db'], tagProjects: ONLY_DEFAULT }
 const ended = { endedAt: minute(5) }
+const flapping = { raisedAt: minute(6), earlier: [{ raisedAt: minute(2), ...ended }] }
+const acknowledged = { by: 'ada', at: minute(3), comment: '' }
 
 it.each<[string, 'sent' | 'not sent' | 'dropped', Partial<TaggedAlert>, Partial<DeliverySituation>]>([
   ['a new alert', 'sent', {}, {}],
   ['a delivered alert', 'not sent', {}, { notified }],
   ['an escalation', 'sent', { severity: 'critical' }, { notified }],
   ['a new occurrence', 'sent', { raisedAt: minute(9) }, { notified }],
+  ['a quick return', 'not sent', flapping, { notified }],
+  ['the resolution of a flapping alert', 'not sent', { ...flapping, endedAt: minute(8) }, { notified }],
+  ['the resolution of an acknowledged alert', 'sent', { endedAt: minute(10), acknowledged }, { notified }],
   ['a lower severity', 'not sent', { severity: 'info' }, {}],
   ['another tag', 'not sent', {}, { channel: channel({ tags: ['web'] }) }],
-  ['an acknowledged alert', 'not sent', { acknowledged: { by: 'ada', at: minute(3), comment: '' } }, {}],
+  ['an acknowledged alert', 'not sent', { acknowledged }, {}],
   ['an alert in a silence of all', 'not sent', {}, silenced()],
   ['an alert with a silenced tag', 'not sent', {}, silenced({ tags: ['DB'] })],
   ['a silenced tag in another project', 'sent', { projectId: 'shop' }, silenced(ownDatabases)],
@@ -105,7 +110,7 @@ describe('the sender', () => {
     const request = vi.fn(async (_hostId: string) => Object.assign(Readable.from([body]), { statusCode: 200 }))
     const known = knownAlerts(
       {} as Store,
-      () => [own],
+      { alerts: () => [own], waitingAlerts: () => [] },
       () => ({ request }) as unknown as MemberPort,
     )
     const severity = async (readOnlyReason: string | null) =>
@@ -118,11 +123,7 @@ describe('the sender', () => {
   })
 
   it('takes an alert whose record is gone as resolved, but only with quorum', async () => {
-    const known = knownAlerts(
-      {} as Store,
-      () => [],
-      () => expect.fail(),
-    )
+    const known = knownAlerts({} as Store, { alerts: () => [], waitingAlerts: () => [] }, () => expect.fail())
     const alone = (readOnlyReason: string | null) => ({ members: [], readOnlyReason }) as unknown as Cluster
     expect(await known(alone('no quorum'), notified)).toEqual([])
     expect(await known(alone(null), notified)).toMatchObject([{ title: ALERT.title, endedAt: expect.any(String) }])

@@ -22,14 +22,14 @@ export function notificationsFeature(
   { core, sim, config }: FeatureContext,
   ports: Ports,
 ): Feature<ReportPort & { list(): Promise<NotificationChannel[]> }> {
-  const { cluster, alerts } = ports.monitoring
+  const { cluster } = ports.monitoring
   const sentLogs = sentLogStore(core)
   const channels = createChannelService(core, sentLogs, cluster)
   const sender = createSender(core, {
     sentLogs,
     cluster,
     transport: createTransport(ports.proxy),
-    alerts: knownAlerts(core.store, alerts, () => ports.peers),
+    alerts: knownAlerts(core.store, ports.monitoring, () => ports.peers),
     uiPort: config.listen.port,
     scale: sim ? 0.05 : 1,
   })

@@ -7,6 +7,7 @@ import type { Store } from '../../core/store/store.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import { type Alert, AlertList } from '../../model/alerts/alert.schema.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
+import type { MonitoringPort } from '../monitoring.port.ts'
 import { type TaggedAlert, vanishedAlert } from './delivery.rules.ts'
 import type { SentLog } from './sent-log.schema.ts'
 
@@ -18,8 +19,15 @@ function keepLatest(known: Map<string, Alert>, alerts: Iterable<Alert>): void {
   for (const alert of alerts) if (alert.changedAt > (known.get(alert.id)?.changedAt ?? '')) known.set(alert.id, alert)
 }
 
-/** The alerts of all hosts. Without quorum each host keeps its changes to itself, so the sender has to ask for them. */
-export function knownAlerts(store: Store, own: () => Alert[], peers: () => MemberPort) {
+/**
+ * The alerts to send. Without quorum, the stored ones may be out of date, and are left to the hosts that have it. Each
+ * host then keeps its changes to itself, so the sender has to ask for them.
+ */
+export function knownAlerts(
+  store: Store,
+  own: Pick<MonitoringPort, 'alerts' | 'waitingAlerts'>,
+  peers: () => MemberPort,
+) {
   const vms = readKind(store, vmKind)
   const heard = new Map<string, Alert>()
   const asking = new Set<string>()
@@ -59,8 +67,10 @@ export function knownAlerts(store: Store, own: () => Alert[], peers: () => Membe
     if (readOnlyReason !== null) {
       for (const { id, status } of members) if (id !== hostId && status === 'online') void ask(id)
     } else if (performance.now() - heardAt > REMEMBER_MS) heard.clear()
-    const all = new Map(heard)
-    keepLatest(all, own())
+    const listed = new Map(own.alerts().map(alert => [alert.id, alert]))
+    const all = new Map(readOnlyReason === null ? listed : own.waitingAlerts().map(alert => [alert.id, alert]))
+    const isNews = ({ id, changedAt }: Alert) => changedAt > (listed.get(id)?.changedAt ?? '')
+    keepLatest(all, heard.values().filter(isNews))
     if (readOnlyReason === null) addVanished(all, notified)
     return await Promise.all(
       [...all.values()].filter(({ id, endedAt }) => endedAt === null || id in notified).map(tagged),

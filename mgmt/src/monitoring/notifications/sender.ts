@@ -24,6 +24,8 @@ import { afterAttempt, type Outcome, stillRelevant, withNewest } from './undeliv
 const ROUND_MS = 2_000
 /** A host that has just started may have an outdated sent log, so it waits this long to catch up before it sends. */
 const CATCH_UP_MS = 120_000
+/** Alerts take this long to notice that quorum is back. */
+const RETURN_MS = 20_000
 const CLOSE_MS = 2_000
 
 export interface SenderParts {
@@ -55,8 +57,11 @@ export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, part
   const beatAt = new Map<string, number>()
   /** By channel, the last report with the recipients that were deferred. */
   const deferredReports = new Map<string, Mail>()
+  /** By channel, the error of a test that its sent log does not show yet. Only deliveries write that log. */
+  const tested = new Map<string, string | null>()
   let quietUntil = performance.now() + CATCH_UP_MS * scale
   let isCaughtUp = false
+  let wasReadOnly = false
 
   /** Notifications matter most when the store is failing. */
   const sendAnyway = (error: unknown) => log.debug({ err: error }, 'the record of sent notifications is not current')
@@ -73,6 +78,12 @@ export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, part
       failure: { message, since, attempts, retryAt, configuredAt: channel.updatedAt },
       alerts: missedEntries(unsent, alerts),
     })
+  }
+  const noteTest = async (channel: Channel, cluster: Cluster) => {
+    const error = tested.get(channel.id)
+    if (!tested.delete(channel.id)) return
+    if (error) await noteFailure(channel, cluster, error, [])
+    else if ((await sentLogs.get(channel.id)).failure !== null) await sentLogs.change(channel.id, { failure: null })
   }
   const isBackingOff = ({ updatedAt }: Channel, { failure }: SentLog) =>
     failure?.configuredAt === updatedAt && Date.now() < Date.parse(failure.retryAt)
@@ -127,6 +138,7 @@ export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, part
     const cluster = await parts.cluster()
     const hasGathered = gathering.delete(id)
     if (cluster.readOnlyReason === null) await sentLogs.flush(id).catch(sendAnyway)
+    await noteTest(channel, cluster)
     const sentLog = await sentLogs.get(id)
     if (!config.enabled || senderOf(cluster, sentLog) !== cluster.hostId) return
     if (config.type === 'heartbeat') return await beat(channel, cluster, sentLog)
@@ -139,8 +151,9 @@ export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, part
     if (obsolete.length > 0)
       await sentLogs.change(id, { alerts: Object.fromEntries(obsolete.map(each => [each, null])) })
     if (due.length === 0) {
-      // No retry would ever end this failure.
-      if (sentLog.failure !== null) await sentLogs.change(id, { failure: null })
+      // Without a message to retry, only a test or a correction of the channel ends its failure.
+      const isCorrected = sentLog.failure !== null && sentLog.failure.configuredAt !== channel.updatedAt
+      if (isCorrected) await sentLogs.change(id, { failure: null })
     } else if (isBackingOff(channel, sentLog)) {
       if (due.some(alert => !(alert.id in notified)))
         await sentLogs.change(id, { alerts: missedEntries(due, notified) })
@@ -162,11 +175,12 @@ export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, part
   })
   /** A host believes in its quorum for the first seconds, and its copy lags for a moment when the quorum returns. */
   const catchUp = async ({ readOnlyReason }: Cluster, channelId: string | undefined) => {
+    wasReadOnly ||= readOnlyReason !== null
     if (readOnlyReason !== null) isCaughtUp = false
     else if (!isCaughtUp && channelId !== undefined) {
       await sentLogs.catchUp(channelId)
       isCaughtUp = true
-      quietUntil = 0
+      quietUntil = wasReadOnly ? performance.now() + RETURN_MS * scale : 0
     }
   }
   const rounds = workers.add('notification-rounds', {
@@ -184,7 +198,10 @@ export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, part
   return {
     async test(channel) {
       const message = compose(channel, [testAlert(channel)], await parts.cluster(), uiPort)
-      return (await transport(channel.config, { ...message, isTest: true }, signal)).error
+      const { error, isSent } = await transport(channel.config, { ...message, isTest: true }, signal)
+      tested.set(channel.id, isSent ? null : error)
+      delivery.wake(channel.id)
+      return error
     },
     async sendReport(channel, report) {
       const message = { ...compose(channel, [], await parts.cluster(), uiPort), id: report.id, report }
@@ -198,6 +215,7 @@ export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, part
       return isSent && deferred.length === 0 ? null : error
     },
     async start() {
+      await sentLogs.load()
       await channels.follow(rounds.wake, { signal, log })
       if ((await sentLogs.ids()).length > 0) rounds.wake()
     },

@@ -36,6 +36,7 @@ export const SentLog = z.strictObject({
 export type SentLog = z.infer<typeof SentLog>
 
 /** A null entry is removed. */
-export type SentLogChange = Partial<Pick<SentLog, 'senderId' | 'lastSentAt' | 'failure' | 'undelivered'>> & {
-  alerts?: Record<string, SentLogEntry | null>
-}
+export const SentLogChange = SentLog.omit({ format: true })
+  .extend({ alerts: z.record(z.string(), SentLogEntry.nullable()) })
+  .exactPartial()
+export type SentLogChange = z.infer<typeof SentLogChange>

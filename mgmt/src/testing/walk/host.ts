@@ -122,13 +122,17 @@ export class WalkHost {
       protection: {
         activeGeneration: () => 0,
         whyNotHere: async () => undefined,
-        protectionOf: id => {
-          const reason = this.protections.of(id)
-          return reason === undefined ? undefined : { protected: reason === null, reason }
-        },
+        protectionOf: id => this.protectionOf(id),
+        statusOf: id => this.protectionOf(id),
+        isPaused: () => false,
       },
     })
     this.isUp = true
+  }
+
+  private protectionOf(vmId: string) {
+    const reason = this.protections.of(vmId)
+    return reason === undefined ? undefined : { protected: reason === null, reason }
   }
 
   /** One round of the work that starts waiting and crashed VMs, replicates their state, and cleans up after failovers. */

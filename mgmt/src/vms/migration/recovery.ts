@@ -27,6 +27,16 @@ const RESOLUTIONS = {
 
 const hasLeft = (resolution: keyof typeof RESOLUTIONS) => resolution === 'migrated' || resolution === 'restarted'
 
+/** The timeline of the VM has to tell a failover from a migration. */
+function taskOf({ name }: { name: string }, migration: Migration): { kind: string; title: string } {
+  if (migration.phase === 'sending') return { kind: 'vm.arrive', title: `Recover the interrupted migration of ${name}` }
+  const { sourceName } = migration
+  if (migration.phase === 'resuming' || !migration.afterFailure)
+    return { kind: 'vm.arrive', title: `Take over ${name} from ${sourceName}` }
+  const verb = migration.phase === 'starting' || migration.start ? 'Restart' : 'Take over'
+  return { kind: 'vm.take-over', title: `${verb} ${name} after the failure of ${sourceName}` }
+}
+
 /**
  * Drives each migration whose record names this host from its phase to its end. A handover from another host and a
  * restart of this service are the same case.
@@ -112,10 +122,8 @@ export function createRecovery(
     if (!isSource && !core.tasks.isLocked(vmId)) await parts.requestRepair(vmId)
     // The holder may be the migration itself, so its record is read again.
     if (core.tasks.isLocked(vmId)) return await core.tasks.whenFree(vmId, signal, () => again(0))
-    const title = isSource
-      ? `Recover the interrupted migration of ${vm.name}`
-      : `Take over ${vm.name} from ${migration.sourceName}`
-    const task = await context.task('vm.arrive', title, vm, BY_THE_SERVICE, task => complete(vmId, migration, task), {
+    const { kind, title } = taskOf(vm, migration)
+    const task = await context.task(kind, title, vm, BY_THE_SERVICE, task => complete(vmId, migration, task), {
       verbs: ['background'],
     })
     const { error } = await core.tasks.wait(task.id, signal)

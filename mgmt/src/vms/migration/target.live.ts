@@ -212,7 +212,7 @@ export function createLiveTarget(context: Context): LiveTarget {
     },
     async unlocked(vmId) {
       const holder = core.tasks.holder(vmId)
-      if (holder?.kind === 'vm.arrive') await core.tasks.wait(holder.id)
+      if (holder?.kind === 'vm.arrive' || holder?.kind === 'vm.take-over') await core.tasks.wait(holder.id)
     },
   }
 

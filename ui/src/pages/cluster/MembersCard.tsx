@@ -7,6 +7,7 @@ import { explainCpuLevel } from '../../../../mgmt/src/model/hardware/cpu-level.r
 import { runsVms } from '../../../../mgmt/src/model/members/role.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import { highAvailability } from '../../api/failover-queries.ts'
+import { clusterMap } from '../../api/map-queries.ts'
 import { queries } from '../../api/queries.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { Link } from '../../components/Link.tsx'
@@ -17,6 +18,7 @@ import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { cx } from '../../util/cx.ts'
 import { paths } from '../../util/paths.ts'
+import { isRunning } from '../dashboard/summary.ts'
 import { failureOf, failureText, MEMBER_TONES, ROLE_LABELS } from './cluster-labels.ts'
 import { ReconnectDialog } from './ReconnectDialog.tsx'
 import { RecoverVmsDialog } from './RecoverVmsDialog.tsx'
@@ -41,7 +43,11 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
   const removing = cluster.members.find(({ id }) => id === removingId)
   const [recovering, setRecovering] = useState<ClusterMember>()
   const hosts = useQuery(queries.hosts()).data ?? []
-  const runningOn = (hostId: string) => hosts.find(({ id }) => id === hostId)?.state.vms.running ?? 0
+  const mapped = useQuery(clusterMap()).data?.hosts ?? []
+  const vmsOn = (hostId: string) => {
+    const running = mapped.find(({ id }) => id === hostId)?.vms.filter(isRunning) ?? []
+    return { running: running.length, restarted: running.filter(vm => vm.protected).length }
+  }
   const protection = useQuery(highAvailability()).data
   const processors = explainCpuBaselines(cluster.cpuBaselines) ?? explainCpuLevel(cluster.members.filter(runsVms))
   const [changing, setChanging] = useState<ClusterMember>()
@@ -99,7 +105,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
             member.version,
             member.voter ? 'Yes' : 'No',
             <span key="failure" className={cx('block whitespace-normal', isDegraded ? 'max-w-44' : 'max-w-64')}>
-              {failureOf(member, cluster, runningOn(member.id), protection?.hosts)}
+              {failureOf(member, cluster, vmsOn(member.id), protection?.hosts)}
             </span>,
             <span key="actions" className="flex justify-end gap-1">
               {member.status === 'unreachable' && runsVms(member) && (

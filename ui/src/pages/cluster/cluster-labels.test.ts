@@ -51,22 +51,25 @@ test("the effect of each host's failure depends on the other hosts, and on the V
     (id, index) => ({ id, name: id, voter: index < 3, status: 'online' }) as ClusterMember,
   )
   const [a, b, , d] = members as [ClusterMember, ClusterMember, ClusterMember, ClusterMember]
-  expect(failureOf(a, { members }, 2)).toBe('2 VMs stop')
-  expect(failureOf(d, { members }, 0)).toBe('No impact')
+  expect(failureOf(a, { members }, { running: 2, restarted: 0 })).toBe('2 VMs stop')
+  expect(failureOf(d, { members }, { running: 0, restarted: 0 })).toBe('No impact')
   const lost = { members: members.map(each => (each === b ? { ...b, status: 'unreachable' as const } : each)) }
-  expect(failureOf(a, lost, 1)).toBe('1 VM stops. The cluster loses quorum and becomes read-only')
-  expect(failureOf(a, lost, 0)).toBe('The cluster loses quorum and becomes read-only')
-  expect(failureOf(d, lost, 0)).toBe('No impact')
+  expect(failureOf(a, lost, { running: 1, restarted: 0 })).toBe(
+    '1 VM stops. The cluster loses quorum and becomes read-only',
+  )
+  expect(failureOf(a, lost, { running: 0, restarted: 0 })).toBe('The cluster loses quorum and becomes read-only')
+  expect(failureOf(d, lost, { running: 0, restarted: 0 })).toBe('No impact')
 })
 
 test('with high availability, VMs restart on other hosts while there is a majority', () => {
   const members = ['a', 'b', 'c'].map(id => ({ id, name: id, voter: true, status: 'online' }) as ClusterMember)
   const [a, b] = members as [ClusterMember, ClusterMember]
-  const protection = members.map(({ id }) => ({ id, vms: 2, problem: null }))
-  expect(failureOf(a, { members }, 3, protection)).toBe('2 VMs restart on other hosts, 1 VM stops')
-  const broken = protection.map(each => ({ ...each, problem: 'It cannot reset itself.' }))
-  expect(failureOf(a, { members }, 3, broken)).toBe('3 VMs stop')
+  const protection = members.map(({ id }) => ({ id, vms: 2 }))
+  expect(failureOf(a, { members }, { running: 3, restarted: 2 }, protection)).toBe(
+    '2 VMs restart on other hosts, 1 VM stops',
+  )
+  expect(failureOf(a, { members }, { running: 3, restarted: 0 }, protection)).toBe('3 VMs stop')
   const lost = { members: members.map(each => (each === b ? { ...b, status: 'unreachable' as const } : each)) }
   const text = '3 VMs stop. The cluster loses quorum and becomes read-only, and 2 protected VMs on c are paused'
-  expect(failureOf(a, lost, 3, protection)).toBe(text)
+  expect(failureOf(a, lost, { running: 3, restarted: 0 }, protection)).toBe(text)
 })

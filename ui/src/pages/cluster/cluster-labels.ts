@@ -49,20 +49,18 @@ export function failureText({ members }: Pick<Cluster, 'members'>): string {
 const vms = (count: number, one: string, several: string) => `${plural(count, 'VM')} ${count === 1 ? one : several}`
 
 /**
- * The impact if this host fails now, given that others may already have failed. `running` are its VMs. With high
- * availability, `protection` lists the hosts and their protected VMs.
+ * The impact if this host fails now, given that others may already have failed. Of its `running` VMs, the service
+ * has found a new host for those that are `restarted`. `protection` lists the hosts and the VMs that they fence.
  */
 export function failureOf(
   member: ClusterMember,
   { members }: Pick<Cluster, 'members'>,
-  running: number,
-  protection: readonly { id: string; vms: number; problem: string | null }[] = [],
+  { running, restarted }: { running: number; restarted: number },
+  protection: readonly { id: string; vms: number }[] = [],
 ): string {
   if (!responds(member)) return '–'
   const hasMajority =
     spareVotes(members.map(each => (each.id === member.id ? { ...each, status: 'unreachable' } : each))) >= 0
-  const own = protection.find(({ id, problem }) => id === member.id && problem === null)?.vms ?? 0
-  const restarted = hasMajority ? Math.min(own, running) : 0
   const stopped = running - restarted
   const effects = [
     restarted > 0 && `${vms(restarted, 'restarts', 'restart')} on other hosts`,

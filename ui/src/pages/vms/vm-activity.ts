@@ -5,6 +5,7 @@ import { isOpen, taskShare } from '../../api/task-state.ts'
 const ACTIVITIES: Readonly<Record<string, string>> = {
   'vm.migrate': 'Migrating',
   'vm.arrive': 'Completing migration',
+  'vm.take-over': 'Failing over',
   'vm.move-disks': 'Moving disks',
   'vm.snapshot': 'Taking snapshot',
   'vm.scheduled-snapshot': 'Taking snapshot',
