@@ -34,7 +34,8 @@ export function everyResource(prepare: () => Promise<Site>, except: readonly str
     const blocks = resources.map(({ name, settings }) => {
       const { values, change, after = [] } = site.examples[name] ?? {}
       const order = name === 'cluster_member' ? [] : ['cluster_member', ...after]
-      const secret = name === 'token' && { secret_in_state: true }
+      // An imported token has no secret to keep.
+      const secret = name === 'token' && !('import' in more) && { secret_in_state: true }
       const block = {
         ...values,
         ...secret,
