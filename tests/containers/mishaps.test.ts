@@ -68,19 +68,7 @@ onContainers('mishaps', { name: 'mishaps', tolerated: [...FENCING_FAULTS, FLOWS_
     vm = await vms.create('web', BRAVO.name)
   })
 
-  it('it runs on through a mistyped management address', { timeout: TEST_MS }, async () => {
-    const expectUntouched = await watchGuest()
-    const { id } = await changeNetwork({ ...STATIC, addresses: ['10.0.3.16/24'], gateway: '10.0.3.2' }, REVERT_SECONDS)
-    await until('bravo is cut off', async () => (await hosts.statuses()).bravo === 'unreachable', soon)
-    const isReverted = async () => (await hosts.api.get<Change>(`/api/v1/changes/${id}`)).status === 'reverted'
-    await until('the change is reverted', isReverted, soon)
-    await expectUntouched()
-    expect(await sentences('search=reverted')).toEqual([
-      expect.stringMatching(/^The system reverted .*not confirmed in time/),
-    ])
-  })
-
-  it('a host that was cut off shows its paused guest, and blames no other host', { timeout: TEST_MS }, async () => {
+  it('a host that was cut off names its paused guest, and blames no other host', { timeout: TEST_MS }, async () => {
     await vms.untilProtected(vm, BRAVO.name)
     const since = new Date().toISOString()
     const isActive = async () =>
@@ -113,15 +101,34 @@ onContainers('mishaps', { name: 'mishaps', tolerated: [...FENCING_FAULTS, FLOWS_
     expect(await sentences(`object=web&kind=failover`)).toHaveLength(1)
   })
 
+  it('the guest runs on through a mistyped management address', { timeout: TEST_MS }, async () => {
+    await vms.moveTo(vm, BRAVO.name)
+    const expectUntouched = await watchGuest()
+    const { id } = await changeNetwork({ ...STATIC, addresses: ['10.0.3.16/24'], gateway: '10.0.3.2' }, REVERT_SECONDS)
+    await until('bravo is cut off', async () => (await hosts.statuses()).bravo === 'unreachable', soon)
+    const isReverted = async () => (await hosts.api.get<Change>(`/api/v1/changes/${id}`)).status === 'reverted'
+    await until('the change is reverted', isReverted, soon)
+    await expectUntouched()
+    expect(await sentences('search=reverted')).toEqual([
+      expect.stringMatching(/^The system reverted .*not confirmed in time/),
+    ])
+  })
+
   it('a pool without a free byte is freed in the UI after a power failure', { timeout: TEST_MS }, async () => {
     tolerate(/No space left/)
     const { id: poolId } = await hosts.named<Pool>('pools', 'nas')
-    const spare = { name: 'spare', poolId, sizeGiB: 1, provisioning: 'thick', hostId: await vms.hostId(HOST_NAME) }
+    const spare = {
+      name: 'spare',
+      poolId,
+      sizeBytes: 2 ** 28,
+      provisioning: 'thick',
+      hostId: await vms.hostId(HOST_NAME),
+    }
     await taskDone(hosts.api, await hosts.api.post('/api/v1/volumes', spare), BUSY_MS)
     const root = `/run/limiquantix-pools/${poolId}`
     await run(
       hosts.first,
-      `mount -o remount,size=1200m ${root}; cat /dev/zero >${root}/filler; [ $(stat -f -c %a ${root}) = 0 ]`,
+      `mount -o remount,size=400m ${root}; cat /dev/zero >${root}/filler; [ $(stat -f -c %a ${root}) = 0 ]`,
     )
 
     await Promise.all(hosts.all.map(host => host.off()))
@@ -155,14 +162,13 @@ onContainers('mishaps', { name: 'mishaps', tolerated: [...FENCING_FAULTS, FLOWS_
   })
 
   it('the guest runs on while either link of an LACP bond is silent', { timeout: TEST_MS }, async () => {
-    await vms.moveTo(vm, BRAVO.name)
-    const expectUntouched = await watchGuest()
     const partner = lacpSwitch(command => run(bravo(), command))
-    await partner.create()
-    const change = await changeNetwork({ ...STATIC, bond: { cards: partner.cards, mode: '802.3ad' } }, 300)
-    await partner.takeOverCable()
-    await hosts.confirm(change)
+    await partner.connect(BRAVO.address)
+    await partner.untilAllAreUsed()
+    await hosts.allOnline()
+    if ((await vms.stateOf(vm)).hostName !== BRAVO.name) await vms.moveTo(vm, BRAVO.name)
     await vms.untilProtected(vm, BRAVO.name)
+    const expectUntouched = await watchGuest()
     for (const card of partner.cards) {
       await partner.untilAllAreUsed()
       const renewedAt = async () => (await guardStateOf(bravo())).term?.since ?? expect.fail('there is no term')

@@ -6,10 +6,10 @@ const portOf = (card: string) => `switch-${card}`
 
 /** A switch with LACP inside a host, between two new network cards and its cable. `run` runs a command there. */
 export function lacpSwitch(run: (command: string) => Promise<string>) {
-  const uplinkPorts = () => run('ovs-vsctl list-ports br-uplink')
   return {
     cards: CARDS,
-    async create(): Promise<void> {
+    /** The service sees no cards in a container, so the management network is changed by the script that it would run. */
+    async connect(address: string): Promise<void> {
       for (const card of CARDS) {
         await run(`ip link add ${card} type veth peer name ${portOf(card)}; mkdir -p /run/lab-cards/${card}/device`)
         await run(`ln -s /sys/class/net/${card}/{type,address,carrier} /run/lab-cards/${card}/`)
@@ -21,10 +21,10 @@ export function lacpSwitch(run: (command: string) => Promise<string>) {
       }
       const bond = `${CARDS.map(portOf).join(' ')} bond_mode=balance-tcp lacp=active other_config:lacp-time=fast`
       await run(`ovs-vsctl add-br lab-switch -- add-bond lab-switch lab-bond ${bond}`)
-    },
-    /** Once the management network has left it. */
-    async takeOverCable(): Promise<void> {
-      await until('the host uses its bond', async () => (await uplinkPorts()).includes('bond-uplink'), soon)
+      const plan = `${CARDS.map(card => `card ${card}\\n`).join('')}bond 802.3ad\\n\\n[Network]\\nAddress=${address}/24\\nGateway=10.0.2.2\\n`
+      await run(
+        `printf '${plan}' >/run/limiquantix/uplink.plan; SYS_CLASS_NET=/run/lab-cards /usr/lib/limiquantix/uplink`,
+      )
       await run('ovs-vsctl add-port lab-switch eth0')
     },
     async untilAllAreUsed(): Promise<void> {

@@ -80,7 +80,7 @@ export function planAlerts({ stored, seen, isObserved, since, now, trustedNow = 
       continue
     }
     // Clocks of hosts differ, and an occurrence must not begin before the previous one has ended.
-    const began = Math.max(Math.min(problem.since ? ms(problem.since) : from, from), ms(known?.endedAt ?? iso(-1)) + 1)
+    const began = Math.max(Math.min(problem.since ? ms(problem.since) : from, now), ms(known?.endedAt ?? iso(-1)) + 1)
     const before = known?.endedAt ? [{ raisedAt: known.raisedAt, endedAt: known.endedAt }] : []
     const earlier = [...(known?.earlier ?? []), ...before].filter(({ endedAt }) => trustedNow - ms(endedAt) < KEEP_MS)
     puts.push({

@@ -24,7 +24,7 @@ export interface Problem extends Pick<Alert, 'kind' | 'severity' | 'title' | 'me
   subject: string
   /** In seconds; overrides the default of its kind. */
   raiseAfter?: number
-  /** When it began, if that is known to be before it was found. */
+  /** When it began, if that is known more exactly than by the check that found it. */
   since?: string | undefined
   /** This host may be out of date about it, so it raises no alert. Nor does it resolve one. */
   isInDoubt?: boolean
