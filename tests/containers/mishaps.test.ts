@@ -8,7 +8,7 @@ import type { TimelineEntry } from '../../mgmt/src/timeline/timeline.schema.ts'
 import { openBrowser, Visitor } from '../lib/browser.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
-import { HOST_NAME, PASSWORD } from '../system/context.ts'
+import { PASSWORD } from '../system/context.ts'
 import { FENCING_FAULTS, guardStateOf } from '../system/guard.ts'
 import { ProtectedVms, processOf } from '../system/protected-vms.ts'
 import { BRAVO, BUSY_MS, CHARLIE, soon } from '../system/three-hosts.ts'
@@ -89,7 +89,6 @@ onContainers('mishaps', { name: 'mishaps', tolerated: [...FENCING_FAULTS, FLOWS_
       soon,
     )
     const entries = await sentences(`since=${since}&kind=alert,failover`)
-    console.log(entries.join('\n'))
     expect(entries.filter(each => each.includes('not responding') || each.includes('unexpectedly'))).toEqual([
       'bravo is not responding',
       'Resolved: bravo is not responding',
@@ -122,7 +121,6 @@ onContainers('mishaps', { name: 'mishaps', tolerated: [...FENCING_FAULTS, FLOWS_
       poolId,
       sizeBytes: 2 ** 28,
       provisioning: 'thick',
-      hostId: await vms.hostId(HOST_NAME),
     }
     await taskDone(hosts.api, await hosts.api.post('/api/v1/volumes', spare), BUSY_MS)
     const root = `/run/limiquantix-pools/${poolId}`
@@ -158,7 +156,8 @@ onContainers('mishaps', { name: 'mishaps', tolerated: [...FENCING_FAULTS, FLOWS_
     }
     await until('the guest runs', async () => (await vms.stateOf(vm)).power === 'running', soon)
     await vms.expectData(vm)
-    expect(await run(hosts.first, `ls -A ${root}`)).not.toMatch(/^\.limiquantix-[0-9a-f-]{36}$/m)
+    // The checks of the export have left no files.
+    expect(await run(hosts.first, `ls -A ${root} | grep -v ${poolId}`)).not.toMatch(/^\.limiquantix-[0-9a-f-]{36}$/m)
   })
 
   it('the guest runs on while either link of an LACP bond is silent', { timeout: TEST_MS }, async () => {

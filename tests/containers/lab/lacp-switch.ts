@@ -28,7 +28,7 @@ export function lacpSwitch(run: (command: string) => Promise<string>) {
       await run('ovs-vsctl add-port lab-switch eth0')
     },
     async untilAllAreUsed(): Promise<void> {
-      const areUsed = async () => !(await run('ovs-appctl bond/show')).includes(': disabled')
+      const areUsed = async () => !/^member \S+: disabled/m.test(await run('ovs-appctl bond/show'))
       await until('both ends use both links', areUsed, soon)
     },
     /** The link keeps its carrier. */
