@@ -59,7 +59,11 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   const upgrades = webSocketUpgrades(app.server)
   await app.register(websocket, { options: { maxPayload: MAX_CONSOLE_MESSAGE, server: upgrades } })
   recordConnectionTimes(app)
-  auditRequests(app, deps.audit, observeRequests(app, deps.features.timeline.service.nameOf))
+  auditRequests(
+    app,
+    deps.audit,
+    observeRequests(app, deps.features.timeline.service.nameOf, deps.features.vms.service.usersOfVolume),
+  )
   serveCustomerPort(app, deps.features.customerPort.service, deps.access.customers)
   refuseForgedCallers(app)
   peers.exchangeRevisions(app)

@@ -88,3 +88,16 @@ export function changesOf({ before, body, after, isReadable, names }: Comparison
     return bytes <= MAX_BYTES
   })
 }
+
+/** What a request in a guest acts on. Of a command only its program, because arguments and assignments may be secrets. */
+export function guestDetailsOf(
+  action: string | undefined,
+  { user, path, command }: Record<string, unknown>,
+): FieldChange[] {
+  if (!action?.startsWith('vm.guest.')) return []
+  const [first] = typeof command === 'string' ? command.trim().split(/\s/) : [command].flat()
+  const program = typeof first === 'string' && !first.includes('=') ? first : undefined
+  return Object.entries({ user, path, program }).flatMap(([field, value]) =>
+    typeof value === 'string' ? [{ field, from: null, to: recordable(value), hidden: false }] : [],
+  )
+}

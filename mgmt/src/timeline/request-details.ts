@@ -5,7 +5,7 @@ import { collectionOfField } from '../core/api/references.ts'
 import type { RequestObserver } from '../core/http/audit-hook.ts'
 import { partsOf } from '../core/http/length-limits.ts'
 import { withDeadline } from '../core/lib/deadline.ts'
-import { changesOf, isFields, leavesOf, recordable, settingsOf } from './changes.rules.ts'
+import { changesOf, guestDetailsOf, isFields, leavesOf, recordable, settingsOf } from './changes.rules.ts'
 import { CONFIRMATIONS, objectsIn, type RequestDetails } from './entries.rules.ts'
 
 /** A change does not wait longer for its old values. */
@@ -16,6 +16,8 @@ const QUOTABLE = new Set([403, 404, 409, 412, 423, 503, 507])
 
 interface Observed {
   objects: ResourceRef[]
+  /** The VMs of the volumes among them, in whose timelines the request belongs too. */
+  related?: ResourceRef[]
   names: Map<string, string>
   before?: { value: Record<string, unknown>; route: RouteOptions } | undefined
 }
@@ -47,6 +49,7 @@ function parse(payload: unknown): Record<string, unknown> {
 export function observeRequests(
   app: FastifyInstance,
   nameOf: (kind: string, id: string) => Promise<string | undefined>,
+  usersOfVolume: (id: string) => ResourceRef[],
 ): RequestObserver<RequestDetails> {
   const readers = new Map<string, RouteOptions>()
   const observed = new WeakMap<FastifyRequest, Observed>()
@@ -97,6 +100,7 @@ export function observeRequests(
       const name = await nameOf(kind, id)
       if (name !== undefined) seen.names.set(id, name)
     }
+    seen.related = seen.objects.flatMap(({ kind, id }) => (kind === 'volumes' ? usersOfVolume(id) : []))
   }
 
   return {
@@ -116,10 +120,15 @@ export function observeRequests(
     after(request, target, status, payload) {
       const seen = observed.get(request)
       if (seen === undefined) return { objects: [], changes: [] }
-      const { objects, names, before } = seen
+      const { objects, related = [], names, before } = seen
       const [response, body] = [parse(payload), settingsOf(request.body)]
+      const inGuest = guestDetailsOf(request.routeOptions.config.audit, { ...settingsOf(request.query), ...body })
       if (status >= 400)
-        return { objects, changes: [], message: QUOTABLE.has(status) ? textOf(response.message) : undefined }
+        return {
+          objects: [...objects, ...related],
+          changes: inGuest,
+          message: QUOTABLE.has(status) ? textOf(response.message) : undefined,
+        }
 
       const taskId = textOf(response.taskId)
       // The response to a change of a disk is its VM.
@@ -149,7 +158,7 @@ export function observeRequests(
       for (const [field, to] of Object.entries(request.query ?? {}))
         if (CONFIRMATIONS.includes(field) && to !== 'false')
           shown.push({ field, from: null, to: String(to), hidden: false })
-      return { objects, changes: shown, taskId }
+      return { objects: [...objects, ...related], changes: inGuest.length > 0 ? inGuest : shown, taskId }
     },
   }
 }

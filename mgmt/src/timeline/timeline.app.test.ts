@@ -143,6 +143,21 @@ describe('entries', () => {
     for (const query of ['kind=tasks', 'since=yesterday', 'pageToken=YWJj'])
       expect((await api.send('GET', `/timeline?${query}`)).statusCode).toBe(400)
   })
+
+  it('say what was asked of a guest, without its secrets', async () => {
+    const asked = async (action: string, body: object) =>
+      (await change('POST', `/vms/shop-1/guest/actions/${action}`, body))?.changes.map(
+        ({ field, to }) => `${field} ${to}`,
+      )
+    expect(await asked('run', { command: 'mysql --password=secret' })).toEqual(['program mysql'])
+    expect(await asked('run', { command: 'PASSWORD=secret mysql' })).toEqual([])
+    expect(await asked('set-password', { user: 'ada', password: PASSWORD })).toEqual(['user ada'])
+  })
+
+  it('about a volume are also in the timeline of its VM', async () => {
+    const entry = await change('PATCH', `/volumes/${vm.config.disks[0]?.volumeId}`, { sizeBytes: 2 ** 31 })
+    expect(entry?.objects.map(({ kind }) => kind)).toEqual(['volumes', 'vms'])
+  })
 })
 
 describe('an export', () => {
