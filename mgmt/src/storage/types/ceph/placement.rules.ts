@@ -84,7 +84,7 @@ export function usableCapacity(rule: string, copies: number, all: readonly Place
   const { domain, steps } = ruleNamed(rule)
   const disks = all.filter(({ isIn }) => isIn)
   const total = sum(sizesOf(disks))
-  if (domain === 'osd') return total / copies
+  if (domain === 'osd') return disks.length < copies ? total / copies : capacityOf(sizesOf(disks), copies)
   const groups = grouped(disks, domain)
   const sizes = groups.map(own => sum(sizesOf(own)))
   if (steps === undefined) return groups.length < copies ? total / copies : capacityOf(sizes, copies)

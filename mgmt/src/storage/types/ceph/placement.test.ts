@@ -80,6 +80,11 @@ describe('a pool on two hosts that ignores them', () => {
   })
 })
 
+it('the smallest disk limits a pool in which each disk holds a copy', () => {
+  expect(usableCapacity('by-disk', 3, disksOf([[100, 200, 300]]))).toBe(100)
+  expect(usableCapacity('by-disk', 2, disksOf([[100, 200, 300]]))).toBe(300)
+})
+
 describe('four copies', () => {
   const zoned = inZones('east', 'east', 'west', 'west')
 
