@@ -98,7 +98,7 @@ export function createBackupService(context: BackupContext, targets: TargetServi
       const target = await targets.require(backupTargetId)
       const { task, result } = await take(vmId, target, { labels: {}, quiesce }, by)
       // The task reports a failure.
-      result.then(() => targets.measure(target)).catch(() => {})
+      result.finally(() => targets.measure(target)).catch(() => {})
       return task
     },
 

@@ -238,6 +238,8 @@ export async function runJob(
     }
   }
   if (failures.size < vms.length) await targets.measure(target, task.signal)
+  // The target may be the cause, and slow to say so.
+  else if (failures.size > 0) targets.measure(target).catch(() => {})
   if (copyBackupTargetId !== null) await copyTo(copyBackupTargetId)
   if (job.config.includeSettings && failures.size < vms.length) await saveSettings()
   await testBoots()

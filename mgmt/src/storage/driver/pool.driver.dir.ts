@@ -32,7 +32,7 @@ export interface DirPoolOptions {
 const NOT_A_POOL = ['/', '/var', '/run']
 
 const noSpace = (cause: unknown) =>
-  new ApiError('no_space', 'The pool is full. Free up space, or choose a smaller size.', { cause })
+  new ApiError('no_space', 'The pool is full. Add capacity, or delete unused images or volumes.', { cause })
 
 const refused = (reason: string) => new ApiError('verification_failed', reason)
 

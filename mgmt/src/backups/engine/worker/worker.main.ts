@@ -27,6 +27,8 @@ async function explain(error: unknown, context: WorkerContext): Promise<ApiError
   const { code, message } = error as NodeJS.ErrnoException
   // The backends have explained the errors of the target, so this is the cache.
   if (code === 'SQLITE_FULL' || code === 'ENOSPC') return failure('failed', 'the local storage of this host is full')
+  if (code === 'SQLITE_CANTOPEN')
+    return failure('failed', 'its cache cannot be created; the local storage of this host may be full')
   if (!/^SQLITE_(CORRUPT|NOTADB)/.test(String(code))) return failure('failed', message)
   await context.discardIndex()
   return failure('failed', 'the cache on this host was damaged and has been discarded; try again')

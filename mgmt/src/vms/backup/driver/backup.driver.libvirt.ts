@@ -6,7 +6,7 @@ import { pollUntil } from '../../../core/lib/retry.ts'
 import { isCheckpoint, layersWithChanges, storesBitmaps } from '../../../storage/tracking/checkpoint.rules.ts'
 import * as bitmaps from '../../../system/disks/qemu-img.bitmaps.ts'
 import type { NbdServer } from '../../../system/disks/qemu-nbd.ts'
-import { listNames, removeTree } from '../../../system/files/files.ts'
+import { isNoSpace, listNames, removeTree } from '../../../system/files/files.ts'
 import { makeForQemu } from '../../../system/libvirt/unix-sockets.ts'
 import type { Virsh } from '../../../system/libvirt/virsh.ts'
 import * as jobs from '../../../system/libvirt/virsh-backup.ts'
@@ -20,7 +20,7 @@ import { serveClosedDisk } from './closed-disk.ts'
 import { beginViews, endViews, lastingViews, type Monitor, viewName } from './direct-views.ts'
 import { dirtyRanges } from './dirty-ranges.ts'
 import { linkedDisks } from './linked-disks.ts'
-import { watchScratch } from './scratch.ts'
+import { scratchIsFull, watchScratch } from './scratch.ts'
 
 /** Each has a directory for each captured VM, named like its AppArmor profile (share/limiquantix/apparmor/guest). */
 const SOCKETS = '/run/limiquantix/backup'
@@ -225,7 +225,9 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
     if (open.length > 0) {
       if (await jobs.isBackingUp(virsh, vmId))
         throw new ApiError('locked', 'Another tool is backing up this VM. Try again when it has finished.')
-      await makeForQemu(directoryOf(SCRATCH, vmId))
+      await makeForQemu(directoryOf(SCRATCH, vmId)).catch(error => {
+        throw isNoSpace(error) ? scratchIsFull() : error
+      })
       session.stopWatching = await watchScratch(SCRATCH, error => {
         givenUp.abort(error)
         // At once, because the reader may be waiting for its target. `release` reports a failure.

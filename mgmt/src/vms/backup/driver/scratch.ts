@@ -5,7 +5,7 @@ import { spaceOf } from '../../../system/files/files.ts'
 
 const POLL_MS = 200
 
-const scratchIsFull = () =>
+export const scratchIsFull = () =>
   new ApiError(
     'no_space',
     'The local storage of the host is too full to hold the blocks that the guest overwrites during a backup or a replication. Free up space there.',
