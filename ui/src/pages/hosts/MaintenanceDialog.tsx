@@ -61,7 +61,7 @@ export function MaintenanceDialog({ host, onClose }: { host: Host; onClose: () =
           checked={wantsMoves}
           onChange={setMoves}
           label="Migrate virtual machines to other hosts"
-          hint="By live migration where possible. You can migrate them back when you exit maintenance mode."
+          hint="By live migration where possible. VMs that are off follow if their disks are shared. You can migrate them back when you exit maintenance mode."
         />
       )}
       {moves && (copies || local.length > 0) && (
