@@ -1,8 +1,12 @@
-import { describe, expect, it } from 'vitest'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { exec } from '../../system/exec.ts'
 import { inspectBootFirmware } from './boot.rules.ts'
 import { runInspection } from './inspection.ts'
 
-const ESP = 'c12a7328-f81f-11d2-ba4b-00c04fc93ec9'
+const ESP = 'c12a7328-f81f-11d2-ba4b-00a0c93ec93b'
 const BIOS_BOOT = '21686148-6449-6e6f-744e-656564454649'
 const LINUX = '0fc63daf-8483-4772-8e79-3d69d8477de4'
 const START = 2048
@@ -69,4 +73,20 @@ describe('firmware that starts a disk', () => {
   ])('%s', async (_, disk, firmware) => {
     expect(await inspect(disk)).toEqual(firmware)
   })
+})
+
+it.each([
+  ['gpt', ['uefi', 'BIOS boot', 'linux'], ['uefi', 'bios']],
+  ['gpt', ['FreeBSD boot', 'linux'], ['bios']],
+  ['gpt', ['uefi', 'linux'], ['uefi']],
+  ['dos', ['uefi', 'linux'], ['uefi', 'bios']],
+])('a %s table of sfdisk with the types %j boots with %j', async (label, types, firmware) => {
+  const directory = await mkdtemp(join(tmpdir(), 'lqx-boot-'))
+  onTestFinished(() => rm(directory, { recursive: true }))
+  const path = join(directory, 'disk')
+  await writeFile(path, Buffer.alloc(8 * 2 ** 20).fill(1, 0, 440))
+  const input = [`label: ${label}`, ...types.map(type => `size=1MiB, type="${type}"`), ''].join('\n')
+  await exec('sfdisk', ['--quiet', '--wipe=never', path], { input })
+  const disk = await readFile(path)
+  expect(await inspect(disk.fill(1, 0, 440))).toEqual(firmware)
 })

@@ -2,7 +2,7 @@ import type { BootFirmware } from '../storage.schema.ts'
 import { type Inspection, read } from './bytes.rules.ts'
 import { hasBootSignature, inspectPartitions, type PartitionTable } from './partitions.rules.ts'
 
-const ESP = ['ef', 'c12a7328-f81f-11d2-ba4b-00c04fc93ec9']
+const ESP = ['ef', 'c12a7328-f81f-11d2-ba4b-00a0c93ec93b']
 /** Partition types that Windows uses for FAT, where UEFI looks for a boot loader too. */
 const MAYBE_FAT = ['01', '04', '06', '0b', '0c', '0e', 'ebd0a0a2-b9e5-4433-87c0-68b6b72699c7']
 /** Partitions with the boot loader of GRUB or FreeBSD for BIOS on a GPT disk. */
