@@ -36,6 +36,9 @@ test('event lines', () => {
     kind: 'reboot',
     detail: '',
   })
+  // Its details follow in further lines.
+  const resized = "2026-11-20 20:38:01.123+0000: event 'memory-device-size-change' for domain 'web-1':"
+  expect(parseEventLine(resized)).toEqual({ kind: 'memory-device-size-change', domain: 'web-1', detail: '' })
   expect(parseEventLine('events received: 3')).toBeUndefined()
   expect(parseEventLine("2026-11-20 20:38:01.123+0000: event 'rtc-change' for domain 'web-1': 17")).toBeUndefined()
 })

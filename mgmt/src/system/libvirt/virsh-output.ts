@@ -71,7 +71,7 @@ const NOISE = new Set([
 
 /** Parses a line like `2026-11-20 20:20:20.123+0000: event 'lifecycle' for domain 'web-1': Started Booted`. */
 export function parseEventLine(line: string): VirshEvent | undefined {
-  const match = /^\S+ \S+: event '([^']+)' for domain '(.+?)'(?:: (.*))?$/.exec(line)
+  const match = /^\S+ \S+: event '([^']+)' for domain '(.+?)'(?:: ?(.*))?$/.exec(line)
   if (match?.[1] === undefined || match[2] === undefined || NOISE.has(match[1])) return undefined
   return { kind: match[1], domain: match[2], detail: match[3] ?? '' }
 }
