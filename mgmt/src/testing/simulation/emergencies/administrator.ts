@@ -30,6 +30,8 @@ export function createAdministrator(site: Site<Host>, decisions: Decisions) {
   const keptOff = new Set<{ by: Machine['life']; machines: readonly Machine[] }>()
   /** Hosts that a cluster has removed. What they decide afterwards does not reach it. */
   const removed = new Set<Machine>()
+  /** Those of them that have recovered VMs in their former quorum, and so hold volumes of the cluster. */
+  const usurpers = new Set<Machine>()
 
   const attempt = ({ machine }: Host, what: string, work: () => Promise<unknown>, off: readonly Machine[] = []) => {
     const promise = { by: machine.life, machines: off }
@@ -109,6 +111,7 @@ export function createAdministrator(site: Site<Host>, decisions: Decisions) {
   const recoverVms = (host: Host) => {
     const lost = lostMember(host)
     if (lost === undefined) return
+    if (removed.has(host.machine)) usurpers.add(host.machine)
     const recover = () => host.done(host.recovery.recover(lost.id, { confirmName: lost.name, start: true }, BY))
     attempt(host, `recovers the VMs of ${lost.name}`, recover, [lost])
   }
@@ -163,6 +166,18 @@ export function createAdministrator(site: Site<Host>, decisions: Decisions) {
     finishForcing() {
       const stuck = [...services.values()].find(each => forcing.has(each.machine) && each.actions.writable() !== true)
       if (stuck !== undefined) force(stuck)
+    },
+    /** As the refusal advises, makes sure that a removed host does not use a VM's disks, and takes them from it. */
+    takeVolumesBack() {
+      for (const host of [...services.values()].filter(({ machine }) => !removed.has(machine)))
+        for (const vm of host.own()) {
+          const volumeIds = volumeIdsOf(vm)
+          const refusal = volumeIds.map(host.claims.knownRefusal).find(Boolean)
+          const holder = [...usurpers].find(({ name }) => refusal?.includes(`${name} holds`))
+          if (holder === undefined) continue
+          services.get(holder)?.running.delete(vm.id)
+          attempt(host, `takes ${vm.name} from ${holder.name}`, () => host.claims.vouch(volumeIds, holder.name))
+        }
     },
     act(host: Host) {
       if (!host.actions.isMember()) addAgain(host)

@@ -127,6 +127,7 @@ export async function randomRun(seed: number, directory: string, trace: (text: s
       if (elapsed() > repeatsAt) {
         repeatsAt = elapsed() + REPEAT_MS
         administrator.finishForcing()
+        administrator.takeVolumesBack()
       }
       await pass(5_000)
     }
