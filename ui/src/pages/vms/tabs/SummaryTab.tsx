@@ -50,7 +50,7 @@ export function SummaryTab({ vm, onConsole }: { vm: Tagged<Vm>; onConsole: () =>
           </div>
         </div>
       </div>
-      {!isLost && vm.state.phase === 'ready' && <RelationsCard vm={vm} />}
+      {vm.state.power !== 'unknown' && vm.state.phase === 'ready' && <RelationsCard vm={vm} />}
       {seesHosts && <VmPaths vm={vm} isLost={isLost} />}
       <BottlenecksCard vm={vm} />
       {vm.state.power !== 'unknown' && !vm.config.template && <VmCharts vm={vm} />}
