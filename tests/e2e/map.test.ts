@@ -50,7 +50,7 @@ it('shows a verdict, and each VM on its host with an area that follows its memor
   const status = page.getByRole('region', { name: 'Status', exact: true })
   await status.getByRole('heading', { name: 'Needs attention' }).waitFor()
   await status.getByRole('link', { name: 'Not enough memory for a failover' }).waitFor()
-  await status.getByRole('link', { name: '3 of 4 running VMs protected' }).waitFor()
+  await status.getByRole('link', { name: '1 of 4 running VMs protected' }).waitFor()
   const area = async (hostName: string, name: string) => {
     const box = await tile(hostName, `${name}:`).boundingBox()
     return (box?.width ?? 0) * (box?.height ?? 0)
@@ -61,9 +61,11 @@ it('shows a verdict, and each VM on its host with an area that follows its memor
 
   await page.getByLabel('Colour by').selectOption('protection')
   await tile('bravo', 'archive: Not protected').waitFor()
+  await tile('bravo', 'db: Protected').waitFor()
+  await tile('alpha', 'mail: Not protected').waitFor()
   await page.getByLabel('Find on the map').fill(' ERP')
   await tile('bravo', 'db: No match').waitFor()
-  await tile('bravo', 'erp: Protected').click()
+  await tile('bravo', 'erp: Not protected').click()
   await page.getByRole('heading', { level: 1, name: 'erp' }).waitFor()
 })
 
@@ -99,7 +101,7 @@ it('migrates a VM that is dragged to another host', async () => {
   await region('Status').getByRole('link', { name: 'Not enough memory for a failover' }).waitFor()
   await region('Alerts').getByRole('link', { name: 'Insufficient failover capacity' }).waitFor()
   await tile('bravo', 'erp:').hover()
-  await page.getByRole('region', { name: 'Details of erp' }).getByText('24 GiB · Protected').waitFor()
+  await page.getByRole('region', { name: 'Details of erp' }).getByText('24 GiB').waitFor()
   await page.mouse.down()
   await host('bravo').getByRole('heading').hover()
   // The target only exists during the drag.

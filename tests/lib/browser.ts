@@ -70,7 +70,7 @@ export class Visitor {
     page.on('console', message => {
       const text = message.text()
       if (message.type() === 'error' && !RESPONSIVE.test(text) && !OF_OTHERS.test(text))
-        this.problems.push(`console: ${text}`)
+        this.problems.push(`console: ${text} ${message.location().url}`.trim())
     })
     page.on('pageerror', error => this.problems.push(`script: ${error.stack ?? error.message}`))
   }

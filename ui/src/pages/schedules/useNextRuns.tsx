@@ -7,11 +7,13 @@ import { formatDateTime } from '../../util/time.ts'
 import { ACTIONS } from './schedules.ts'
 
 /** A line for the next run of each schedule that selects a VM, the earliest first. */
-export function useNextRuns({ id, projectId, config: { tags, folderId } }: Vm) {
+export function useNextRuns({ id, projectId, config: { tags, folderId }, state }: Vm) {
   const key = ['schedules', 'list', 'runs', id, projectId, tags, folderId]
   // Members get no events of schedules.
   const query = { ...readItems(key, '/vms/{id}/scheduled-runs', { params: { id } }), refetchInterval: 60_000 }
-  return (useQuery(query).data ?? []).map(({ action, at, scheduleName }) => (
+  // Only its host knows them.
+  const enabled = state.power !== 'unknown'
+  return (useQuery({ ...query, enabled }).data ?? []).map(({ action, at, scheduleName }) => (
     <span key={`${scheduleName} ${action} ${at}`} className="block">
       {ACTIONS[action].label} on {formatDateTime(at)}
       {scheduleName && (
