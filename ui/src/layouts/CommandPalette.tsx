@@ -6,7 +6,7 @@ import { useNavigateTo } from '../components/Link.tsx'
 import { useStore } from '../stores/create-store.ts'
 import { paletteStore, sessionEndedStore } from '../stores/panels.ts'
 import { setTheme } from '../stores/theme.ts'
-import { type PaletteItem, PER_GROUP, shortened } from './palette-items.ts'
+import { type PaletteItem, shortened } from './palette-items.ts'
 import { useLogout } from './UserMenu.tsx'
 import { usePaletteItems } from './usePaletteItems.ts'
 
@@ -32,11 +32,7 @@ function PaletteBody({ input }: { input: Ref<HTMLInputElement> }) {
   const run = (item: PaletteItem) => {
     // It stays selectable, so that Enter does not run another command in its place.
     if (item.disabled) return
-    if ('expand' in item.run) {
-      const next = found.filter(({ group }) => group === item.group)[PER_GROUP]
-      setChosen(next ? entryValue(next) : best)
-      return setExpanded(item.run.expand)
-    }
+    if ('expand' in item.run) return setExpanded(item.run.expand)
     paletteStore.set(false)
     if ('href' in item.run) go(item.run.href)
     else if ('theme' in item.run) setTheme(item.run.theme)

@@ -212,7 +212,9 @@ export function shortened(items: readonly PaletteItem[], query: string, expanded
     if (group === expanded || all.length <= PER_GROUP) return all
     const list = all.length > MAX_EXPANDED && KINDS.find(kind => kind.group === group)?.list
     const run = list ? { href: filtered(list, query.trim()) } : { expand: group }
-    return [...all.slice(0, PER_GROUP), { id: 'all', group, label: `Show all ${all.length}`, icon: Ellipsis, run }]
+    // The entry turns into the first hidden one, which so stays selected: cmdk selects the top when its item goes.
+    const id = all[PER_GROUP]?.id ?? 'all'
+    return [...all.slice(0, PER_GROUP), { id, group, label: `Show all ${all.length}`, icon: Ellipsis, run }]
   })
 }
 
