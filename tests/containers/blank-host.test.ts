@@ -75,8 +75,8 @@ export function blankHostStage(hosts: ContainerHosts): void {
   })
 
   it('gets its pool with the volumes in a second run, once the marks of the lost host are deleted', async () => {
-    for (const name of readdirSync(poolDirectory))
-      if (name.startsWith('.limiquantix-')) rmSync(join(poolDirectory, name))
+    for (const entry of readdirSync(poolDirectory, { withFileTypes: true }))
+      if (entry.isFile() && entry.name.startsWith('.limiquantix-')) rmSync(join(poolDirectory, entry.name))
     const reports = `/backup-targets/${blank.targetId}/settings`
     const [report] = (await hosts.api.get<{ hosts: { id: string }[] }>(`/api/v1${reports}`)).hosts
     type Preview = Record<string, { id: string; name: string; status: string }[]>
