@@ -81,7 +81,6 @@ test.each(SEEDS)(
         .catch(error => void expect(error.code).toBe('illegal_state'))
       if (to !== undefined) restarted.push(id)
     }
-    console.log(`${shown.length} of ${eligible.length} eligible VMs are protected`)
     expect(restarted).toEqual(shown)
     const running = async () =>
       (await vms()).filter(({ id, state }) => eligible.includes(id) && state.power === 'running')
