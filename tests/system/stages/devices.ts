@@ -78,7 +78,7 @@ export function devicesStage(context: StageContext): void {
       expect((await now(vm)).state.power).toBe('shutting-down')
       await context.act(vm.id, 'stop')
       expect(performance.now() - started).toBeLessThan(30_000)
-      expect((await taskEnd(context.api, taskId)).status).toBe('succeeded' satisfies Task['status'])
+      expect((await taskEnd(context.api, taskId)).status).toBe('cancelled' satisfies Task['status'])
       await context.expectPower(vm, 'off')
       await context.deleteVm(vm.id)
     }, 600_000)
