@@ -75,9 +75,10 @@ function nfsStage(context: StageContext): void {
       server = await NfsServer.restart(directory, server.port)
       const restartedAt = performance.now()
       await context.expectPower(guest.vm, 'running', SLOW_MS)
-      expect(performance.now() - restartedAt).toBeGreaterThan(GRACE_MS)
+      const waitedMs = performance.now() - restartedAt
       await guest.expectData(context)
       await context.act(guest.vm.id, 'stop')
+      expect(waitedMs).toBeGreaterThan(GRACE_MS)
     })
   })
 
