@@ -96,7 +96,9 @@ it('keeps a reserve for leases while no voter maintains it, and accepts changes 
   expect(await edit(store, 'a failover')).toMatchObject({ ok: true })
 
   cluster.open(cluster.endpoints[0]?.hostId ?? '')
-  await expect.poll(() => request('e', false, LARGEST).catch(String)).toMatchObject({ ok: true })
+  // etcd reports the space that a compaction freed only after a later write, such as a renewal.
+  const untilAccepted = () => expect.poll(() => request('e', false, LARGEST).catch(String)).toMatchObject({ ok: true })
+  expect(await cluster.failedRenewals(untilAccepted)).toEqual([])
 })
 
 it('accepts changes again after a full database was cleaned up', async () => {
