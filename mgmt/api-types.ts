@@ -1199,7 +1199,7 @@ export type CephSource = {
     hostId: string
     disks: string[]
   }> | undefined
-  /** number of copies of all data; by default 3, or the number of disks if there are fewer. With a witness, use 4 or 2 on two hosts or in two zones */
+  /** number of copies of all data; by default 3. With a witness, use 4 or 2 on two hosts or in two zones */
   copies?: number | undefined
   failureDomain?: FailureDomain | undefined
   /** host network for all of its traffic; null for the management network. By default, a storage network in which all hosts have an address */
@@ -1224,7 +1224,7 @@ export type CephSourceInput = {
     hostId: string
     disks: string[]
   }> | undefined
-  /** number of copies of all data; by default 3, or the number of disks if there are fewer. With a witness, use 4 or 2 on two hosts or in two zones */
+  /** number of copies of all data; by default 3. With a witness, use 4 or 2 on two hosts or in two zones */
   copies?: number | undefined
   failureDomain?: FailureDomain | undefined
   /** host network for all of its traffic; null for the management network. By default, a storage network in which all hosts have an address */

@@ -18,7 +18,10 @@ onContainers('a pool on one disk', options, hosts => {
   }
 
   it('has its working disk replaced', LONG, async () => {
-    site.poolId = await site.run(hosts.first, '/pools', { name: 'single', source: { type: 'ceph', disks: ['sdb'] } })
+    site.poolId = await site.run(hosts.first, '/pools', {
+      name: 'single',
+      source: { type: 'ceph', disks: ['sdb'], copies: 1 },
+    })
     await site.fill(hosts.first, 'kept')
     await site.act(hosts.first, 'add-disks', { disks: ['sdc'], allowMixedDisks: true })
     await site.act(hosts.first, 'remove-disk', { disk: 0 })

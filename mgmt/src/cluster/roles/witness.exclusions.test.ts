@@ -39,7 +39,7 @@ test('a witness is no capacity, and does not lower the CPU baseline', { timeout:
 
 test('a witness takes no Ceph disks', { timeout: 120_000 }, async () => {
   await setRole('witness')
-  const source = { type: 'ceph', disks: ['one'], otherHosts: [{ hostId: small.id, disks: ['two'] }] }
+  const source = { type: 'ceph', disks: ['one'], otherHosts: [{ hostId: small.id, disks: ['two'] }], copies: 2 }
   const refused = await alpha.send('POST', '/api/v1/pools', headers, { name: 'ceph', source })
   expect(refused.json().message).toContain('small is a witness')
 })

@@ -130,7 +130,7 @@ it('hard disks are only mixed with SSDs on request, and are reported', async () 
     const [hdd, ssd] = ['ata-Simulated_HDD_PHOTOS', 'ata-Simulated_SSD_DATA1']
     await done(`/hosts/${server.deps.core.hostId}/disks/${hdd}/actions/wipe`, { confirm: hdd })
     const refused = { code: 'invalid_request', message: expect.stringContaining('both hard disks and SSDs') }
-    const on = (...disks: string[]) => ({ name: 'safe', source: { type: 'ceph', disks } })
+    const on = (...disks: string[]) => ({ name: 'safe', source: { type: 'ceph', disks, copies: 1 } })
     expect(await post('/pools', on(ssd, hdd))).toMatchObject(refused)
 
     const pool = `/pools/${await done('/pools', on(ssd))}`

@@ -20,7 +20,7 @@ import type { CephSource } from './source.schema.ts'
 describe('a cluster', () => {
   it('has as many copies as there are disks or hosts for them', () => {
     expect(redundancyOf({ type: 'ceph' }, 5, 1)).toEqual({ copies: 3, failureDomain: 'disk' })
-    expect(redundancyOf({ type: 'ceph' }, 1, 1).copies).toBe(1)
+    expect(() => redundancyOf({ type: 'ceph' }, 2, 1)).toThrow('3 copies require 3 disks, but there are only 2')
     expect(() => redundancyOf({ type: 'ceph', copies: 2, failureDomain: 'host' }, 4, 1)).toThrow(
       /2 hosts .* is only one/,
     )

@@ -43,15 +43,19 @@ export interface Redundancy {
   failureDomain: FailureDomain
 }
 
+/** With fewer, a failed disk can lose data, so that has to be requested. */
+const SAFE_COPIES = 3
+
 /** Throws `invalid_request` when there are too few disks or hosts for the request. */
 export function redundancyOf({ copies, failureDomain = 'disk' }: CephSource, disks: number, hosts: number): Redundancy {
   const places = failureDomain === 'host' ? hosts : disks
-  const wanted = copies ?? Math.min(3, places)
+  const wanted = copies ?? SAFE_COPIES
   if (wanted <= places) return { copies: wanted, failureDomain }
   const what = failureDomain === 'host' ? 'hosts with disks' : 'disks'
   throw new ApiError(
     'invalid_request',
-    `${wanted} copies require ${wanted} ${what}, but there ${places === 1 ? 'is only one' : `are only ${places}`}. Select more, or reduce the number of copies.`,
+    `${wanted} copies require ${wanted} ${what}, but there ${places === 1 ? 'is only one' : `are only ${places}`}. Select more, or specify fewer copies.`,
+    { details: { 'source.copies': `at most ${places}` } },
   )
 }
 

@@ -115,7 +115,7 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
 
 const HOST = newId()
 const pool = { id: newId(), name: 'safe' }
-const own: CephSource = { type: 'ceph', disks: ['a'] }
+const own: CephSource = { type: 'ceph', disks: ['a'], copies: 1 }
 const far: CephSource = { type: 'ceph', monitors: ['192.0.2.7'], user: 'vms', pool: 'vms' }
 const { signal } = new AbortController()
 const task = { signal, progress: () => {}, log: () => {} }

@@ -34,7 +34,7 @@ const sourceWith = (Monitors: z.ZodType<string[], string[]>, User: z.ZodString, 
           .meta({ description: 'additional hosts with blank disks, to create the pool on several hosts' }),
         copies: z.number().int().min(1).max(4).optional().meta({
           description:
-            'number of copies of all data; by default 3, or the number of disks if there are fewer. With a witness, use 4 or 2 on two hosts or in two zones',
+            'number of copies of all data; by default 3. With a witness, use 4 or 2 on two hosts or in two zones',
         }),
         failureDomain: FailureDomain.optional(),
         network: Name.nullable().optional().meta({
