@@ -18,7 +18,7 @@ type Props = {
   value: Selection
   /** Hosts that alone reach one of the job's targets. */
   onlyHostIds: readonly string[]
-  /** Leaves out the choice of all VMs. */
+  /** For schedules: leaves out the choice of all VMs, and templates. */
   onlySome?: boolean
   onChange: (part: Partial<Selection>) => void
 }
@@ -31,7 +31,9 @@ const SCOPES = [
 
 export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Props) {
   const folders = useFolders()
-  const selected = selectVms(value, useQuery(queries.vms()).data ?? [], folders)
+  const selected = selectVms(value, useQuery(queries.vms()).data ?? [], folders).filter(
+    vm => !(onlySome && vm.config.template),
+  )
   const cutOff = selected.filter(({ state }) => onlyHostIds.some(id => id !== state.hostId))
   const projects = useProjects()
   const projectOf = (item: InProject) => projects.find(({ id }) => id === projectIdOf(item))?.name
@@ -80,7 +82,7 @@ export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Prop
         </div>
       )}
       <VmPicker
-        withTemplates
+        withTemplates={!onlySome}
         label="Exclude"
         value={value.excludedVmIds}
         onChange={ids => onChange({ excludedVmIds: [...ids] })}

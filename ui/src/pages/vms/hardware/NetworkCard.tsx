@@ -37,7 +37,10 @@ export function NetworkCard({ vm }: { vm: Vm }) {
   const remove = useAction({
     title: 'Remove the network adapter',
     run: (nic: VmNic) => vmApi.removeNic(vm.id, nic.id),
-    done: 'Network adapter removed',
+    done: ({ state }, { mac }) =>
+      state.pending.some(({ name }) => name.includes(mac))
+        ? 'The adapter is removed when the guest releases it'
+        : 'Network adapter removed',
     refresh: [['vms'], ['networks']],
   })
   const plug = useAction({

@@ -20,7 +20,7 @@ export function PendingChanges({ vm }: { vm: Vm }) {
           </li>
         ))}
       </ul>
-      Rebooting the guest is not enough.
+      A reboot from inside the guest does not apply them.
     </Notice>
   )
 }

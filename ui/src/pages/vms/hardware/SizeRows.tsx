@@ -21,7 +21,9 @@ export function CpuRow({ vm }: { vm: Tagged<Vm> }) {
       value={
         <>
           {plural(cpus, 'CPU')}{' '}
-          {maxCpus > cpus && <span className="text-ink-3">up to {maxCpus} without a restart</span>}
+          {maxCpus > cpus && vm.config.hardwareVirtualisation && (
+            <span className="text-ink-3">up to {maxCpus} without a restart</span>
+          )}
         </>
       }
       draft={({ cpus, maxCpus = cpus }) => ({ cpus: String(cpus), maximum: String(maxCpus) })}
