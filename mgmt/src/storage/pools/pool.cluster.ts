@@ -2,13 +2,14 @@ import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import { blocker } from '../../core/api/obstacle.schema.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { cachedByKey } from '../../core/lib/cached.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
 import { checkLoss, isAccepted } from '../../core/loss/check-loss.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
-import type { CopiesPort, NeededPort } from '../storage.port.ts'
+import type { CopiesPort, NeededPort, PoolLossPort } from '../storage.port.ts'
 import type { StoredPool } from '../storage.store.ts'
-import { outageWarning, refuseCopies, whyIncomplete } from '../types/ceph/ceph.copies.rules.ts'
+import { outageWarning, refuseCopies, survivesLossOf, whyIncomplete } from '../types/ceph/ceph.copies.rules.ts'
 import type { CephCluster, CephDiskRemoval, CephHostRemoval, CephRepair } from '../types/ceph/cluster.schema.ts'
 import { CephSource } from '../types/ceph/source.schema.ts'
 import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
@@ -18,7 +19,7 @@ import { chooseNetwork, refuseRunningVms, whileVmsAreOff, withNetwork } from './
 import type { PoolPeers } from './pool.peers.ts'
 import { CHANGING_NETWORK } from './pool-hold.kind.ts'
 
-export interface PoolClusters extends CopiesPort {
+export interface PoolClusters extends CopiesPort, PoolLossPort {
   /** Throws `illegal_state` for a pool on an external cluster. */
   get(poolId: string): Promise<CephCluster>
   /**
@@ -45,6 +46,8 @@ export interface PoolClusters extends CopiesPort {
 }
 
 const RECONNECT = { everyMs: 2_000, forMs: 60_000 }
+/** A plan for a failover asks for each VM, and the layout of a pool seldom changes. */
+const LAYOUT_MS = 30_000
 
 type ClusterType = PoolType<PoolSource> & Required<Pick<PoolType<PoolSource>, 'cluster'>>
 const isClusterType = (type: PoolType<PoolSource> | undefined): type is ClusterType => type?.cluster !== undefined
@@ -103,6 +106,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes, pe
           undefined,
           anywhere,
         )
+      layoutOf.forget(ref.id)
       await pools.refresh(ref.id)
       core.events.resource('pools', ref.id, 'updated')
     })
@@ -115,8 +119,19 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes, pe
       const isOwn = source !== undefined && !('monitors' in source && source.monitors !== undefined)
       return isOwn && type?.cluster !== undefined && pool.phase === 'ready' ? [{ pool, source, type }] : []
     })
+  const layoutOf = cachedByKey(async id => {
+    const { pool, source, type } = (await managed()).find(each => each.pool.id === id) ?? {}
+    return pool && source && { name: pool.name, cluster: await type?.cluster?.(pool, source).catch(() => undefined) }
+  }, LAYOUT_MS)
 
   return {
+    async whyLostWith(poolId, hostIds) {
+      const { name, cluster } = (await layoutOf(poolId)) ?? {}
+      if (name === undefined || (cluster !== undefined && survivesLossOf(hostIds, cluster))) return undefined
+      if (cluster === undefined) return `Its pool "${name}" is not responding.`
+      return `Its pool "${name}" would not survive this failure. Keep three copies on at least three hosts.`
+    },
+
     async get(id) {
       const { record, source, type } = await open(id)
       return await type.cluster(record, source)

@@ -18,6 +18,8 @@ export interface FirmwareStates {
   update(vm: StoredVm): Promise<boolean>
   /** Stores it at once, if an earlier state is stored. */
   replace(vm: StoredVm): Promise<void>
+  /** Whether the VM would get a new TPM on its next host. Its guest may have sealed keys to the current one. */
+  isMissing(vm: StoredVm): Promise<boolean>
   /** For the next host of the VM. */
   of(vmId: string): Promise<HostState>
   forget(vmId: string): Promise<void>
@@ -63,6 +65,8 @@ export function createFirmwareStates(
     else if (!isDeepStrictEqual(current?.value ?? {}, next)) {
       const steps = [unchanged(context, vm), states.putting(id, next, current?.revision ?? 0)]
       if ((await transact(core.store, steps)) === undefined) return false
+      // The VM is protected from now on.
+      if (next.tpm && !current?.value.tpm) core.events.resource('vms', id, 'updated')
     }
     stored.set(id, { version, notBefore: now() + (1000 * bytes) / BYTES_PER_SECOND })
     return true
@@ -76,6 +80,7 @@ export function createFirmwareStates(
         stored.delete(vm.id)
         if ((await states.has(vm.id)) && !(await update(vm))) throw changedMeanwhile()
       }),
+    isMissing: async ({ id, config }) => config.tpm === true && (await states.get(id))?.value.tpm === undefined,
     async of(vmId) {
       return (await states.get(vmId))?.value ?? {}
     },

@@ -109,7 +109,7 @@ export function createVmFailover(
 
   return {
     ...createFailover(context, { reassignment, leftovers, restarter, restarting }),
-    previewTakeOver: takeOverPreview(context, reassignment),
+    previewTakeOver: takeOverPreview(context, reassignment, firmware),
     recovery,
     planRescue: recovery.planRescue,
 

@@ -1,21 +1,45 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import type { FailoverContext } from './failover.context.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { type FailoverContext, volumeIdsOf } from './failover.context.ts'
 import type { PreviewedVm, TakeOverPreviewPort } from './failover.port.ts'
+import type { FirmwareStates } from './firmware-states.ts'
 import { incomingOf, type Reassignment } from './reassignment.ts'
+
+type Context = Pick<FailoverContext, 'records' | 'tools'>
+
+/** What a VM would lack on every other host after these have failed. */
+async function whyIncomplete(
+  { tools: { storage } }: Context,
+  firmware: Pick<FirmwareStates, 'isMissing'>,
+  vm: StoredVm,
+  downIds: readonly string[],
+): Promise<string | undefined> {
+  for (const poolId of new Set(volumeIdsOf(vm).flatMap(id => storage.describeVolume(id)?.poolId ?? []))) {
+    const reason = await storage.whyLostWith(poolId, downIds)
+    if (reason !== undefined) return reason
+  }
+  return (await firmware.isMissing(vm)) ? 'The state of its TPM has not been copied to the other hosts.' : undefined
+}
 
 /** A dry run of `takeOver`: the same choice of hosts, without the commit. */
 export const takeOverPreview =
   (
-    { records }: Pick<FailoverContext, 'records'>,
+    context: Context,
     reassignment: Pick<Reassignment, 'targetOf'>,
+    firmware: Pick<FirmwareStates, 'isMissing'>,
   ): TakeOverPreviewPort['previewTakeOver'] =>
   async (vmIds, downIds) => {
     const planned: IncomingVm[] = []
     const results: PreviewedVm[] = []
-    for (const vm of vmIds.flatMap(id => records.find(id) ?? [])) {
+    for (const vm of vmIds.flatMap(id => context.records.find(id) ?? [])) {
       const { id, name } = vm
+      const lack = downIds && (await whyIncomplete(context, firmware, vm, downIds))
+      if (lack !== undefined) {
+        results.push({ id, name, targetId: null, reason: lack })
+        continue
+      }
       try {
         const target = await reassignment.targetOf(vm, { start: true, downIds }, planned)
         planned.push(incomingOf(vm, target.id, true))

@@ -12,6 +12,8 @@ export interface SimMachines {
   /** Throws when the VM is off. */
   isOn(id: string): boolean
   defined(id: string): VmSpec['disks']
+  /** What a VM keeps beside its disks, as long as it is defined. Only one with a TPM has its state. */
+  firmware(id: string): { variables: string; tpm?: string | undefined }
   guest(id: string): SimGuest | undefined
   start(id: string, saved: SimGuest | undefined): void
   moveDisk(id: string, diskId: string, path: string): void
@@ -27,7 +29,8 @@ type Verbs = Pick<
 /** Steps of a merge, so that its progress is visible. */
 const STEPS = 5
 
-export function simSnapshots({ wait, fail, isOn, defined, guest, start, moveDisk, mergeFiles }: SimMachines): Verbs {
+export function simSnapshots(machines: SimMachines): Verbs {
+  const { wait, fail, isOn, defined, firmware, guest, start, moveDisk, mergeFiles } = machines
   return {
     async switchDisks(id, paths, { memoryPath, quiesce = false, signal }) {
       isOn(id)
@@ -66,8 +69,15 @@ export function simSnapshots({ wait, fail, isOn, defined, guest, start, moveDisk
       moveDisk(id, disk.id, lower)
       await onMoved()
     },
-    saveFirmware: async (_, { variables }) => await replaceFile(variables, 'variables'),
+    async saveFirmware(id, files) {
+      const { variables, tpm } = firmware(id)
+      await replaceFile(files.variables, variables)
+      if (files.tpm && tpm) await replaceFile(files.tpm, tpm)
+    },
     firmwareVersion: async () => '',
-    restoreFirmware: async () => {},
+    async restoreFirmware(id, files) {
+      const state = firmware(id)
+      if (files.tpm && state.tpm) state.tpm = (await readText(files.tpm)) ?? state.tpm
+    },
   }
 }

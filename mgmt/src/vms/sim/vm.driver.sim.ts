@@ -46,6 +46,7 @@ interface SimVm {
   boot?: Size | undefined
   /** Paths of disks that it was asked to release and has not. */
   leaving: Set<string>
+  firmware?: { variables: string; tpm?: string | undefined }
   /** Ends its consoles when it goes off. */
   consoles: AbortController
 }
@@ -241,6 +242,13 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
       fail: (id, step) => fail(need(id).spec.name, step),
       isOn: id => isOn(requireRunning(id)),
       defined: id => need(id).spec.disks,
+      firmware(id) {
+        const vm = vms.get(id)
+        if (vm === undefined) return { variables: 'variables' }
+        vm.firmware ??= { variables: 'variables' }
+        vm.firmware.tpm = hardwareOf(vm.spec).options.tpm ? (vm.firmware.tpm ?? crypto.randomUUID()) : undefined
+        return vm.firmware
+      },
       guest(id) {
         const { live, boot } = need(id)
         return live && boot ? { live, boot } : undefined

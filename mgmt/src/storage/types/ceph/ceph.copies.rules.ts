@@ -32,6 +32,12 @@ export function refuseCopies(name: string, cluster: CephCluster, wanted: number)
   if (incomplete !== undefined) throw new ApiError('illegal_state', `${incomplete} Try again when it is healthy.`)
 }
 
+/** Whether VMs can keep writing to the pool when these hosts fail together. */
+export function survivesLossOf(hostIds: readonly string[], { disks, tolerates }: CephCluster): boolean {
+  const lost = hostIds.filter(id => disks.some(({ hostId }) => hostId === id)).length
+  return lost === 0 || tolerates === 'zone' || (tolerates === 'host' && lost === 1)
+}
+
 /** The effect on VMs when a single host is off. */
 export function outageWarning(name: string, { disks, tolerates }: CephCluster): string | undefined {
   const hosts = new Set(disks.map(({ hostId }) => hostId)).size
