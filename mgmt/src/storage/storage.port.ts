@@ -124,6 +124,8 @@ export interface PoolPort {
    * Throws `not_found` when this host has no such pool, `invalid_request` when the pool does not support such volumes.
    */
   requirePool(poolId: string, provisioning?: Provisioning): void
+  /** Throws `no_space` when a pool has only the reserve for running VMs left. */
+  refuseFull(poolId: string): Promise<void>
   /** The pools of all hosts that are on disks, with the ids of the disks. */
   poolsOnDisks(): Promise<{ ref: ResourceRef; disks: readonly string[]; isOwn: boolean }[]>
 }
@@ -141,6 +143,11 @@ export interface PoolAccess {
   readonly status: 'online' | 'offline' | 'connecting'
 }
 
+export interface PoolLossPort {
+  /** Why a pool could not be used after these hosts have failed, because its copies are on their disks. */
+  whyLostWith(poolId: string, hostIds: readonly string[]): Promise<string | undefined>
+}
+
 export interface PoolAccessPort {
   /** From memory. A change emits an event of the pool. */
   sharedPools(): PoolAccess[]
@@ -152,7 +159,7 @@ export interface PoolSpacePort {
 }
 
 /** The storage interface that VMs use. */
-export interface StoragePort extends VolumePort, ImagePort, PoolPort, PoolAccessPort {
+export interface StoragePort extends VolumePort, ImagePort, PoolPort, PoolAccessPort, PoolLossPort {
   readonly archives: ArchivePort
   readonly claims: ClaimPort
   readonly exports: ExportPort

@@ -26,6 +26,7 @@ import { createVolumeTransfers, type VolumeTransfers } from './migration/volume.
 import { createPoolMirrorService, type PoolMirrorService } from './mirrors/mirror.service.ts'
 import { createPoolChanges, type PoolChanges } from './pools/pool.changes.ts'
 import { createPoolClusters, type PoolClusters } from './pools/pool.cluster.ts'
+import { PoolFull } from './pools/pool.full.ts'
 import type { PoolDrivers } from './pools/pool.opened.ts'
 import type { PoolPeers } from './pools/pool.peers.ts'
 import { createPoolService, type PoolService } from './pools/pool.service.ts'
@@ -176,6 +177,10 @@ export function createStorageService(
       pools.driverOf(poolId)
       if (provisioning === 'thick') pools.refuseThinOnly(poolId)
     },
+    async refuseFull(poolId) {
+      if (usableBytesIn(await pools.driverOf(poolId).space()) > 0) return
+      throw new PoolFull(undefined, `The pool "${(await records.pools.require(poolId)).name}"`)
+    },
     spareBytesIn: async poolId => usableBytesIn(await pools.driverOf(poolId).space()),
     async directoryOf(poolId) {
       const driver = pools.driverOf(poolId)
@@ -189,6 +194,7 @@ export function createStorageService(
     poolsOnDisks: pools.onDisks,
     whyNeeded: poolClusters.whyNeeded,
     copies: poolClusters.copies,
+    whyLostWith: poolClusters.whyLostWith,
     setPlannedDowntime: poolClusters.setPlannedDowntime,
     archives: {
       ...createArchives(context, images),

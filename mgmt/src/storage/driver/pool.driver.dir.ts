@@ -8,6 +8,7 @@ import * as qemuImg from '../../system/disks/qemu-img.ts'
 import { isTooLarge, packVmdk } from '../../system/disks/vmdk/pack.ts'
 import * as files from '../../system/files/files.ts'
 import { inspections } from '../content/inspections.parser.ts'
+import { PoolFull } from '../pools/pool.full.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import type { DiskFile, PoolDriver } from '../storage.driver.ts'
 import { freeSpaceIn, usableBytesIn } from '../storage.rules.ts'
@@ -30,9 +31,6 @@ export interface DirPoolOptions {
  * contains the mount points.
  */
 const NOT_A_POOL = ['/', '/var', '/run']
-
-const noSpace = (cause: unknown) =>
-  new ApiError('no_space', 'The pool is full. Add capacity, or delete unused images or volumes.', { cause })
 
 const refused = (reason: string) => new ApiError('verification_failed', reason)
 
@@ -57,7 +55,7 @@ async function removeOnFailure(path: string, make: () => Promise<void>, { isMove
     if (!isMovedNext) await files.sync(dirname(path))
   } catch (error) {
     await files.remove(path)
-    if (qemuImg.ranOutOfSpace(error) || files.isNoSpace(error)) throw noSpace(error)
+    if (qemuImg.ranOutOfSpace(error) || files.isNoSpace(error)) throw new PoolFull(error)
     throw error
   }
 }
@@ -98,7 +96,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
     try {
       await copy(percent => progress(Math.round(percent), 100))
     } catch (error) {
-      if (qemuImg.ranOutOfSpace(error)) throw noSpace(error)
+      if (qemuImg.ranOutOfSpace(error)) throw new PoolFull(error)
       if (!qemuLayers.isInUse(error)) throw error
       throw new ApiError('illegal_state', 'A running VM uses these files. Shut it down first.', { cause: error })
     }
@@ -212,7 +210,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
             cause: error,
           })
         }
-        if (qemuImg.ranOutOfSpace(error)) throw noSpace(error)
+        if (qemuImg.ranOutOfSpace(error)) throw new PoolFull(error)
         throw error
       }
     },

@@ -4,6 +4,7 @@ import type { Provisioning } from '../../model/vms/provisioning.schema.ts'
 import * as files from '../../system/files/files.ts'
 import { inspectFile } from '../content/content.rules.ts'
 import { runInspection } from '../content/inspection.ts'
+import { PoolFull } from '../pools/pool.full.ts'
 import type { PoolDriver } from '../storage.driver.ts'
 import { usableBytesIn } from '../storage.rules.ts'
 import type { ImageKind } from '../storage.schema.ts'
@@ -32,7 +33,7 @@ const shareOf = (provisioning: Provisioning | undefined) => (provisioning === 't
 const PACKED_BYTES = 65_536
 const DEFAULT_CAPACITY = 2 * 1024 ** 4
 
-const noSpace = () => new ApiError('no_space', 'The pool is full. Free up space in it.')
+const noSpace = () => new PoolFull()
 
 /** Fault injection: an operation fails if the name of its resource ends in one of these. */
 const FAILURES: Record<string, () => Error> = {

@@ -5,6 +5,7 @@ import type { StoredPool } from '../storage.store.ts'
 import type { PoolTypes } from '../types/pool.types.ts'
 import { PoolSource } from '../types/source.schema.ts'
 import { connectPool, type PoolConnection } from './pool.connection.ts'
+import { namingPool } from './pool.full.ts'
 
 export interface Opened {
   pool: StoredPool
@@ -32,13 +33,14 @@ export function createOpenPools(core: Pick<Core, 'log' | 'events' | 'workers'>, 
   const open = (pool: StoredPool): Opened | ApiError => {
     if (pool.phase === 'creating') return unavailable('The pool is being created.')
     if (pool.phase === 'deleting') return unavailable('The pool is being removed.')
-    if (pool.config.source === undefined) return { pool, driver: openPool(pool) }
+    const nameOf = () => (opened.get(pool.id)?.pool ?? pool).name
+    if (pool.config.source === undefined) return { pool, driver: namingPool(openPool(pool), nameOf) }
     const source = PoolSource.safeParse(pool.config.source).data
     const type = source && poolTypes[source.type]
     if (source === undefined || type === undefined)
       return unavailable('This version of LimiQuantix does not support this type of pool. Reinstall the newer version.')
     const connection = connectPool(core, pool, type, source)
-    return { pool, driver: connection.driver, connection }
+    return { pool, driver: namingPool(connection.driver, nameOf), connection }
   }
 
   const close = async (id: string) => {

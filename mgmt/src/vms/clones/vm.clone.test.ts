@@ -1,9 +1,10 @@
 import { readdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { NewDisk } from '../../model/vms/device-config.schema.ts'
 import { VmClone, VmUpdate } from '../../model/vms/vm.schema.ts'
 import { readSimDisk, writeSimDisk } from '../../storage/driver/layer.sim.ts'
+import { PoolFull } from '../../storage/pools/pool.full.ts'
 import { BY, testVms } from '../../testing/vms.ts'
 import { SnapshotCreate } from '../snapshots/snapshot.schema.ts'
 
@@ -232,4 +233,16 @@ test("a clone of a snapshot goes into its source's current folder, even when the
   const [snapshot] = (await service.snapshots.list(s.id)).snapshots
   expect((await s.clone({ name: 'copy', snapshotId: snapshot?.id })).error).toBeNull()
   expect(service.get(s.byName('copy')).vm.config.folderId).toBe(current.id)
+})
+
+test('a clone is refused in a full pool, and a pool that fills up later is named', async () => {
+  await using o = await original()
+  const { t, id } = o
+  const space = vi.spyOn(t.pool, 'space').mockResolvedValue({ capacityBytes: 2 ** 30, availableBytes: 0 })
+  const full = { code: 'no_space', message: expect.stringContaining('The pool "local" is full') }
+  await expect(t.service.clone(id, VmClone.parse({ name: 'copy' }), BY)).rejects.toMatchObject(full)
+  space.mockRestore()
+  vi.spyOn(t.pool, 'copyToVolume').mockRejectedValue(new PoolFull())
+  expect((await o.clone({ name: 'copy' })).error).toMatchObject(full)
+  expect(t.service.list().map(({ name }) => name)).toEqual(['original'])
 })

@@ -57,6 +57,12 @@ function configOf(
   }
 }
 
+/** In a full pool, not even the undoing of a clone that has failed is sure to work. */
+async function refuseFullPools({ tools: { storage } }: Context, { disks }: VmConfig, poolId: string | undefined) {
+  const own = disks.flatMap(({ volumeId }) => storage.describeVolume(volumeId)?.poolId ?? [])
+  for (const id of new Set(poolId === undefined ? own : [poolId])) await storage.refuseFull(id)
+}
+
 /** The saved state from which clones get their UEFI variables: that of the snapshot, or else a copy of the VM's. */
 async function variablesFor(
   { driver, tools: { storage } }: Context,
@@ -110,6 +116,7 @@ export async function cloneVm(
       { details: { poolId: 'not for linked clones' } },
     )
   await context.checks.pool(wanted.poolId)
+  await refuseFullPools(context, source, wanted.poolId)
   const { access } = wanted
   const cloudInit = source.cloudInit && access && (await withAccess(context.driver, source.cloudInit, access))
   const customise = await customisationOfClones(context, original, source, wanted)

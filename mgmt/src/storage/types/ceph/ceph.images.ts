@@ -7,10 +7,11 @@ import { sync } from '../../../system/files/files.ts'
 import { inspectFile } from '../../content/content.rules.ts'
 import { runInspection } from '../../content/inspection.ts'
 import { baseOf, type ReadAt } from '../../driver/volume.files.ts'
+import { PoolFull } from '../../pools/pool.full.ts'
 import type { DiskFile, Space, TrackingDriver } from '../../storage.driver.ts'
 import { isCheckpoint } from '../../tracking/checkpoint.rules.ts'
 import { nameOf, partOf } from '../lvm-thin/lvm-thin.rules.ts'
-import { type Age, type Found, poolFull, type Volumes } from '../lvm-thin/lvm-thin.volumes.ts'
+import type { Age, Found, Volumes } from '../lvm-thin/lvm-thin.volumes.ts'
 
 /** Cached, because lists request many volumes at once. */
 const FRESH_MS = 5_000
@@ -51,7 +52,7 @@ export function explainAccess(error: unknown): unknown {
 
 /** Translates an error when changing a volume into a message for the user. */
 export function explainChange(error: unknown): unknown {
-  if (rbd.hasNoSpace(error)) return poolFull(error)
+  if (rbd.hasNoSpace(error)) return new PoolFull(error)
   if (rbd.isBusy(error)) return inUse(error)
   return rbd.isSilent(error) ? silent(error) : error
 }

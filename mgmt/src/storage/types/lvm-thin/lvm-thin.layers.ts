@@ -5,9 +5,10 @@ import * as qemuImg from '../../../system/disks/qemu-img.ts'
 import type { Run } from '../../../system/exec.ts'
 import type { LayerDriver } from '../../driver/layer.driver.ts'
 import { baseOf } from '../../driver/volume.files.ts'
+import { PoolFull } from '../../pools/pool.full.ts'
 import type { DiskFile } from '../../storage.driver.ts'
 import { extendedSize, logicalVolumeSize, partOf } from './lvm-thin.rules.ts'
-import { poolFull, type Volumes } from './lvm-thin.volumes.ts'
+import type { Volumes } from './lvm-thin.volumes.ts'
 import { writeOutside } from './write-outside.ts'
 
 /** A device that is missing or in use is reported by the step that needs it. */
@@ -32,7 +33,7 @@ export function createLvmLayers(
     try {
       await copy(percent => progress(Math.round(percent), 100))
     } catch (error) {
-      throw qemuImg.ranOutOfSpace(error) ? poolFull(error) : error
+      throw qemuImg.ranOutOfSpace(error) ? new PoolFull(error) : error
     }
   }
   const hold = async (lower: DiskFile, sizeBytes: number) => {
@@ -66,7 +67,7 @@ export function createLvmLayers(
         await qemuLayers.createOverlay(file.path, base, size, run)
       } catch (error) {
         await volumes.remove(file)
-        throw qemuImg.ranOutOfSpace(error) ? poolFull(error) : error
+        throw qemuImg.ranOutOfSpace(error) ? new PoolFull(error) : error
       }
     },
 

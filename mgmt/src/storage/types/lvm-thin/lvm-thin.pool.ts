@@ -4,12 +4,13 @@ import type { Run } from '../../../system/exec.ts'
 import { sync } from '../../../system/files/files.ts'
 import { measured, readingForeign } from '../../driver/pool.convert.ts'
 import { chainOf } from '../../driver/volume.files.ts'
+import { PoolFull } from '../../pools/pool.full.ts'
 import { aboveReserve } from '../../pools/pool.reserve.ts'
 import type { DiskFile, VolumeDriver, VolumeInfo, VolumeRef } from '../../storage.driver.ts'
 import { freeSpaceIn, refuseLarger } from '../../storage.rules.ts'
 import { createLvmLayers, repairBitmaps } from './lvm-thin.layers.ts'
 import { logicalVolumeSize, type Place } from './lvm-thin.rules.ts'
-import { poolFull, type Volumes, volumesIn } from './lvm-thin.volumes.ts'
+import { type Volumes, volumesIn } from './lvm-thin.volumes.ts'
 import { writeOutside } from './write-outside.ts'
 
 /** Cached, because lists request many volumes at once. */
@@ -53,7 +54,7 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
       signal.throwIfAborted()
     } catch (error) {
       await volumes.remove(file)
-      throw qemuImg.ranOutOfSpace(error) ? poolFull(error) : error
+      throw qemuImg.ranOutOfSpace(error) ? new PoolFull(error) : error
     }
   }
 

@@ -5,6 +5,7 @@ import * as files from '../../../system/files/files.ts'
 import { inspectFile } from '../../content/content.rules.ts'
 import { runInspection } from '../../content/inspection.ts'
 import type { ReadAt } from '../../driver/volume.files.ts'
+import { PoolFull } from '../../pools/pool.full.ts'
 import type { DiskFile, Space, TrackingDriver } from '../../storage.driver.ts'
 import type { VolumeLayer } from '../../volumes/layer.port.ts'
 import { nameOf, type Part, partOf } from './lvm-thin.rules.ts'
@@ -12,11 +13,6 @@ import { thinTracking } from './lvm-thin.tracking.ts'
 
 /** A logical volume of ours, in its current state. */
 export type Found = Part & DiskFile & { sizeBytes: number; allocatedBytes: number; isOpen: boolean }
-
-export const poolFull = (cause?: unknown) =>
-  new ApiError('no_space', 'The pool is full. Free up space, or add a disk to the pool.', {
-    cause,
-  })
 
 export const metadataFull = (cause: unknown) =>
   new ApiError(
@@ -127,7 +123,7 @@ export function volumesIn({ group, thinPool }: { group: string; thinPool: string
     try {
       await change
     } catch (error) {
-      if (lvm.hasNoSpace(error)) throw poolFull(error)
+      if (lvm.hasNoSpace(error)) throw new PoolFull(error)
       if (lvm.hasNoMetadataSpace(error)) throw metadataFull(error)
       throw lvm.isInUse(error) ? inUse(error) : error
     }
