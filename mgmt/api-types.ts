@@ -14,18 +14,18 @@ export type AccessRole = {
 
 export type AccessRoleConfig = {
   description: string
-  permissions: Array<'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'hosts:read' | 'hosts:power' | 'tasks:write' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
+  permissions: Array<'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'vms:purge' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'hosts:read' | 'hosts:power' | 'tasks:write' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
 }
 
 export type AccessRoleCreate = {
   description?: string | undefined
-  permissions: Array<'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'hosts:read' | 'hosts:power' | 'tasks:write' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
+  permissions: Array<'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'vms:purge' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'hosts:read' | 'hosts:power' | 'tasks:write' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
   name: string
 }
 
 export type AccessRoleUpdate = {
   description?: string | undefined
-  permissions?: Array<'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'hosts:read' | 'hosts:power' | 'tasks:write' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'> | undefined
+  permissions?: Array<'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'vms:purge' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'hosts:read' | 'hosts:power' | 'tasks:write' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'> | undefined
   name?: string | undefined
 }
 
@@ -1567,6 +1567,58 @@ export type Customisation = {
   user?: string | undefined
 }
 
+export type DeletedItem = {
+  /** Resource identifier (UUID) */
+  id: string
+  /** of the VM or the volume */
+  name: string
+  /** absent in the default project */
+  projectId?: string | undefined
+  config: {
+    type: DeletedType
+    /** the id of the VM or the volume, which it gets back */
+    resourceId: string
+    /** the VM that a disk belonged to */
+    vm?: ResourceRef | undefined
+    deletedBy: string
+    /** when it is purged, unless its pool needs the space earlier */
+    expiresAt: string
+  }
+  state: {
+    phase: 'ready' | 'deleting'
+    volumeCount: number
+    /** provisioned size of its volumes */
+    sizeBytes: number
+    /** space that it uses in pools */
+    usedBytes: number
+  }
+  /** when it was deleted */
+  createdAt: string
+  updatedAt: string
+}
+
+export type DeletedItemList = {
+  items: DeletedItem[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type DeletedItemPreview = {
+  name: string
+  /** what does not come back as it was */
+  differences: string[]
+}
+
+export type DeletedItemRestore = {
+  /** another name for the VM or the volume, if its own is taken */
+  name?: string | undefined
+  /** an adapter whose MAC or IP address is taken gets a new one, instead of the restore being refused */
+  newAddresses?: boolean | undefined
+}
+
+/** `disk`: a volume that was deleted as the disk of a VM. `restore`: what a VM was before a restore in place */
+export type DeletedType = 'vm' | 'disk' | 'volume' | 'restore'
+
 export type DeliveryFailure = {
   message: string
   since: string
@@ -1662,7 +1714,7 @@ export type DownloadSettings = {
 
 export type EffectiveAccess = {
   subject: ResourceRef
-  permissions: Array<'public' | 'self' | 'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'projects:read' | 'hosts:read' | 'hosts:power' | 'tasks:read' | 'tasks:write' | 'events:read' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
+  permissions: Array<'public' | 'self' | 'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'vms:purge' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'projects:read' | 'hosts:read' | 'hosts:power' | 'tasks:read' | 'tasks:write' | 'events:read' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
   reasons: Array<{
     role: string
     /** null for the installation */
@@ -2120,6 +2172,8 @@ export type GrantConfig = {
   folderId?: string | undefined
   /** Resource identifier (UUID) */
   vmId?: string | undefined
+  /** when it ends; never when absent or null */
+  expiresAt?: string | null | undefined
 }
 
 export type GrantCreate = {
@@ -2138,6 +2192,8 @@ export type GrantCreate = {
   folderId?: string | undefined
   /** id or name */
   vmId?: string | undefined
+  /** when it ends; never when absent or null */
+  expiresAt?: string | null | undefined
   /** generated by default */
   name?: string | undefined
 }
@@ -2152,6 +2208,8 @@ export type GrantUpdate = {
   name?: string | undefined
   /** id or name */
   roleId?: string | undefined
+  /** when it ends; never when absent or null */
+  expiresAt?: string | null | undefined
 }
 
 export type Guest = {
@@ -4607,7 +4665,7 @@ export type OverlayConfig = {
 }
 
 export type OwnPermissions = {
-  permissions: Array<'public' | 'self' | 'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'projects:read' | 'hosts:read' | 'hosts:power' | 'tasks:read' | 'tasks:write' | 'events:read' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
+  permissions: Array<'public' | 'self' | 'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'vms:purge' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'projects:read' | 'hosts:read' | 'hosts:power' | 'tasks:read' | 'tasks:write' | 'events:read' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
 }
 
 export type PairingRequest = {
@@ -4844,6 +4902,8 @@ export type Pool = {
     capacityBytes: number
     usedBytes: number
     availableBytes: number
+    /** the part of `availableBytes` that the recycle bin uses */
+    recycleBinBytes?: number | undefined
     /** total provisioned size of all volumes; with thin volumes it can exceed the capacity */
     provisionedBytes?: number | undefined
     problem: string | null
@@ -5580,6 +5640,20 @@ export type RecoveryRunVm = {
   hasScreenshot: boolean
   /** how it differs from its source, and what is left to do */
   notes?: string | undefined
+}
+
+export type RecycleBinSettings = {
+  /** for how long a deletion can be undone; with 0 it is final */
+  hours: number
+  /** projects in which a deletion is final */
+  exemptProjectIds: string[]
+}
+
+export type RecycleBinSettingsInput = {
+  /** for how long a deletion can be undone; with 0 it is final */
+  hours: number
+  /** projects in which a deletion is final */
+  exemptProjectIds?: string[] | undefined
 }
 
 export type ReleaseDisk = {
@@ -6555,9 +6629,9 @@ export type Session = {
   username: string
   role: Role
   /** What the user may do in the whole installation */
-  permissions: Array<'public' | 'self' | 'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'projects:read' | 'hosts:read' | 'hosts:power' | 'tasks:read' | 'tasks:write' | 'events:read' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
+  permissions: Array<'public' | 'self' | 'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'vms:purge' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'projects:read' | 'hosts:read' | 'hosts:power' | 'tasks:read' | 'tasks:write' | 'events:read' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
   /** What the user may do only in some projects, folders or VMs */
-  scopedPermissions: Array<'public' | 'self' | 'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'projects:read' | 'hosts:read' | 'hosts:power' | 'tasks:read' | 'tasks:write' | 'events:read' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
+  scopedPermissions: Array<'public' | 'self' | 'vms:read' | 'vms:write' | 'vms:power' | 'vms:console' | 'vms:purge' | 'storage:read' | 'storage:write' | 'volumes:write' | 'networks:read' | 'networks:write' | 'backups:read' | 'backups:write' | 'backups:restore' | 'projects:read' | 'hosts:read' | 'hosts:power' | 'tasks:read' | 'tasks:write' | 'events:read' | 'audit:read' | 'logs:read' | 'settings:read' | 'settings:write'>
   csrfToken: string
   /** False for users authenticated by an external provider */
   hasPassword: boolean
@@ -6890,6 +6964,10 @@ export type Snapshot = {
     scheduled: boolean
     /** taken before the VM was switched to VirtIO */
     beforeVirtio?: boolean | undefined
+    /** when it is deleted automatically; never when absent */
+    expiresAt?: string | undefined
+    /** it has the state before a revert, and is deleted early when its pool needs the space */
+    undoesRevert?: boolean | undefined
   }
   state: {
     phase: 'creating' | 'ready' | 'deleting'
@@ -6925,6 +7003,8 @@ export type SnapshotCreate = {
   memory?: boolean | undefined
   /** quiesce the file systems through the guest agent */
   quiesce?: boolean | undefined
+  /** when it is deleted automatically; never when absent */
+  expiresAt?: string | undefined
 }
 
 export type SnapshotList = {
@@ -6942,6 +7022,10 @@ export type SnapshotOfVm = {
   /** Resource identifier (UUID) */
   vmId: string
   vmName: string
+  /** space used in the pool; absent until it is measured */
+  sizeBytes?: number | undefined
+  /** when it is deleted automatically; never when absent */
+  expiresAt?: string | undefined
   createdAt: string
 }
 
@@ -6952,7 +7036,7 @@ export type SnapshotOfVmList = {
 }
 
 export type SnapshotRevert = {
-  /** name of the snapshot that saves the current state first; "Before reverting to …" when absent */
+  /** name of the snapshot that saves the current state first. Without one, it is named "Before reverting to …", and expires like an item in the recycle bin */
   saveAs?: string | undefined
   /** do not save the current state: everything that was written since the last snapshot is lost */
   discardCurrentState?: boolean | undefined
@@ -6999,6 +7083,8 @@ export type SnapshotScheduleView = {
 export type SnapshotUpdate = {
   name?: string | undefined
   description?: string | undefined
+  /** when it is deleted automatically; null for never */
+  expiresAt?: string | null | undefined
 }
 
 export type SsoCallback = {
@@ -7587,6 +7673,11 @@ export type TwoFactorStatus = {
 }
 
 export type UnassignedMachineAction = 'wait' | 'install' | 'disk'
+
+export type UndoPeriod = {
+  /** for how long a deletion could be undone now; with 0 it is final */
+  hours: number
+}
 
 export type UpdateFeed = {
   /** The feed that hosts follow; null when there is none */
@@ -8551,6 +8642,8 @@ export type VmRelations = {
     name: string
   }>
   ingress: VmIngress[]
+  /** for how long its deletion could be undone; with 0 that is final */
+  undoHours?: number | undefined
   /** why linked clones and sources may be missing from the lists */
   problem: string | null
 }
@@ -10002,6 +10095,25 @@ export interface Operations {
       }
       response: ZoneFailurePreview
     }
+    '/deleted-items': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+          projectId?: string | undefined
+        }
+      }
+      response: DeletedItemList
+    }
+    '/deleted-items/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: DeletedItem
+    }
     '/effective-access': {
       request: {
         query?: {
@@ -11134,6 +11246,19 @@ export interface Operations {
       request: unknown
       response: ProxySettings
       etag: true
+    }
+    '/settings/recycle-bin': {
+      request: unknown
+      response: RecycleBinSettings
+      etag: true
+    }
+    '/settings/recycle-bin/undo-period': {
+      request: {
+        query?: {
+          projectId?: string | undefined
+        }
+      }
+      response: UndoPeriod
     }
     '/settings/saml': {
       request: unknown
@@ -12375,6 +12500,20 @@ export interface Operations {
         idempotencyKey?: string
       }
       response: TaskAccepted
+    }
+    '/deleted-items/{id}/actions/restore': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
+          acceptLoss?: string | undefined
+        }
+        body: DeletedItemRestore
+        idempotencyKey?: string
+      }
+      response: DeletedItemPreview | TaskAccepted
     }
     '/folders': {
       request: {
@@ -14540,6 +14679,16 @@ export interface Operations {
       }
       response: ProxySettings
     }
+    '/settings/recycle-bin': {
+      request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
+        body: RecycleBinSettingsInput
+        ifMatch: string
+      }
+      response: RecycleBinSettings
+    }
     '/settings/saml': {
       request: {
         query?: {
@@ -15296,6 +15445,17 @@ export interface Operations {
         }
       }
       response: undefined
+    }
+    '/deleted-items/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
+        }
+      }
+      response: TaskAccepted
     }
     '/exports/{id}': {
       request: {

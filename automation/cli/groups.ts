@@ -11,6 +11,7 @@ export const SECTIONS: Record<string, Record<string, string>> = {
   'Virtual machines:': {
     vm: 'Create, run and change virtual machines',
     snapshot: 'Snapshots of all VMs',
+    'recycle-bin': 'Deleted VMs, disks and volumes, and their restore',
     schedule: 'Power actions and snapshots at set times',
     'import-wave': 'VMs that are copied from VMware, tested and cut over together',
     'vmware-source': 'vCenters and ESXi hosts to import VMs from',
@@ -142,6 +143,7 @@ export const SUBGROUPS: Record<string, string> = {
   'settings ldap': 'Log in with LDAP or Active Directory',
   'settings memory': 'The memory limit, KSM and ballooning',
   'settings proxy': 'The outgoing HTTP proxy',
+  'settings recycle-bin': 'For how long a deletion can be undone',
   'settings saml': 'Single sign-on with SAML',
   'settings security': 'Rules for passwords, sessions and tokens',
   'settings single-sign-on': 'Single sign-on with OpenID Connect',

@@ -16,6 +16,7 @@ export const COLUMNS: Record<string, string> = {
   listSites: 'name,status,version,granted.role,summary.vms,summary.activeAlerts',
   listFormerSites: 'name,id,removedAt,successorId',
   listSiteDependents: 'kind,name,id',
+  listDeletedItems: 'id,name,type,createdAt,deletedBy,expiresAt,usedBytes',
   listTasks: 'id,status,createdAt,requestor,title',
   listAlerts: 'id,severity,raisedAt,resource,title',
   listNotificationChannels: 'name,type,enabled,minSeverity,status,server,lastSentAt',

@@ -182,6 +182,7 @@ export const examples = (facts: Partial<Facts> = {}, nfs = NAS): Record<string, 
   prices: { values: { currency: 'EUR', cpu: 0.01 }, change: { storage: 0.08 } },
   audit_retention: { values: { days: 400 }, change: { days: 500 } },
   memory_settings: { values: { limit_percent: 400 }, change: { ballooning: true } },
+  recycle_bin_settings: { values: { hours: 48 }, change: { hours: 24 } },
   update_feed_settings: { values: { enabled: false }, change: { enabled: true } },
   download_settings: { values: { allow_private_addresses: true }, change: { allow_private_addresses: false } },
   proxy_settings: {

@@ -15,6 +15,7 @@ const WITHOUT = {
   ],
   'it deletes what cannot be edited': [
     ...['deleteToken', 'deletePersonalToken', 'removeBackupDrive', 'removeClusterIscsiTarget', 'removeHostIscsiTarget'],
+    'deleteDeletedItem',
   ],
 }
 

@@ -126,6 +126,7 @@ describe('in a cluster', () => {
       'PUT /api/v1/settings/ldap',
       'PUT /api/v1/settings/memory',
       'PUT /api/v1/settings/proxy',
+      'PUT /api/v1/settings/recycle-bin',
       'PUT /api/v1/settings/saml',
       'PUT /api/v1/settings/security',
       'PUT /api/v1/settings/single-sign-on',

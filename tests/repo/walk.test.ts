@@ -33,6 +33,7 @@ function kindsIn(text: string): string[] {
 test('each kind of task that locks a VM has an operation in mgmt/src/testing/walk/operations.ts', () => {
   const sources = repoFiles().filter(path => /^mgmt\/src\/(?!testing\/).*\.ts$/.test(path) && !isTest(path))
   const kinds = someOf(sources, 'sources').flatMap(path => kindsIn(textOf(path)))
-  const walked = Object.values(OPERATIONS).flatMap(operation => operation.kinds)
+  // A purge locks no VM.
+  const walked = Object.values(OPERATIONS).flatMap(({ kinds }) => kinds.filter(kind => kind !== 'deleted-item.purge'))
   expect(new Set([...walked, ...Object.keys(EXEMPT)])).toEqual(new Set(kinds))
 })

@@ -39,6 +39,14 @@ export async function openAccess({ core, directory, held, signal }: Context) {
   const effective = createEffectiveService(policy, inventory, directory, grants.describe)
   const projects = createProjectService(core, inventory)
   const transfer = createTransferService(core, inventory, held)
+  core.workers.add('expired-grants', {
+    title: 'Deleting expired grants',
+    everyMs: 60_000,
+    // It fails without quorum, and when another host has been first.
+    alert: false,
+    when: () => policy.expiring().length > 0,
+    run: () => grants.deleteExpired(core.clock.trusted(Date.now())),
+  })
   return {
     checks: createAccessChecks(context),
     withinProjects: (kind: string, lookup: NameLookup) => withinProjects(context, kind, lookup),

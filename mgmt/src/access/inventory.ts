@@ -11,6 +11,7 @@ import { vmKind } from '../model/vms/vm.kind.ts'
 import { networkKind, overlayNetworkKind } from '../network/network.kind.ts'
 import { routerKind } from '../network/routers/router.kind.ts'
 import { securityGroupKind } from '../network/security/security-group.kind.ts'
+import { binKind } from '../storage/bin/bin.kind.ts'
 import { imageKind, poolKind, uploadKind, volumeKind } from '../storage/storage.kind.ts'
 import { snapshotKind } from '../vms/snapshots/snapshot.kind.ts'
 import type { Path } from './grants/rights.rules.ts'
@@ -24,6 +25,8 @@ interface Links {
   /** The image that it is a copy of. */
   originalId?: string | undefined
   volumeIds?: readonly string[]
+  /** Of what has no project of its own. */
+  projectId?: string | undefined
 }
 
 export interface Item extends Links {
@@ -71,13 +74,15 @@ export function createInventory(core: Pick<Core, 'store' | 'hostStore' | 'events
       shares.add(ownerOf(gone), { evict })
     }
   }
-  const source = <C>(kind: Kind<C>, linksOf: (config: C) => Links = () => ({})) => {
+  /** A resource without links counts as deleted. */
+  const source = <C>(kind: Kind<C>, linksOf: (config: C) => Links | undefined = () => ({})) => {
     const store = kind.scope === 'host' ? core.hostStore : core.store
     const itemOf = (resource: Resource<C> | undefined): Item | undefined => {
-      if (resource === undefined) return undefined
+      const links = resource && linksOf(resource.config)
+      if (resource === undefined || links === undefined) return undefined
       const { id, name, config } = resource
       const projectId = kind.inProjects ? projectIdOf(resource) : kind.name === 'projects' ? id : undefined
-      return { kind: kind.name, id, name, projectId, config, ...linksOf(config) }
+      return { kind: kind.name, id, name, projectId, config, ...links }
     }
     return {
       collection: kind.name,
@@ -90,7 +95,9 @@ export function createInventory(core: Pick<Core, 'store' | 'hostStore' | 'events
     source(folderKind, ({ parentId }) => ({ parentId })),
     source(snapshotKind, ({ vmId }) => ({ parentId: vmId })),
     source(imageKind, ({ copyOf }) => ({ originalId: copyOf })),
-    ...[projectKind, poolKind, volumeKind, uploadKind].map(kind => source<unknown>(kind)),
+    source(volumeKind, ({ binId }) => (binId === undefined ? {} : undefined)),
+    source(binKind, config => ({ projectId: projectIdOf(config), parentId: config.vm?.id ?? config.folderId })),
+    ...[projectKind, poolKind, uploadKind].map(kind => source<unknown>(kind)),
     ...[networkKind, overlayNetworkKind, securityGroupKind, routerKind].map(kind => source<unknown>(kind)),
   ]
 

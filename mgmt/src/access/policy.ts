@@ -21,12 +21,14 @@ export async function followPolicy(
 ) {
   /** By everything that they depend on besides the records here. */
   const known = new Map<string, Rights>()
+  /** When the next grant ends. Undefined after a change. */
+  let knownUntil: number | undefined
   const inMemory = async <C>(kind: Kind<C>): Promise<ReadonlyMap<string, Resource<C>>> => {
     const all = new Map<string, Resource<C>>()
     const note = (id: string, resource: Resource<C> | undefined) => {
       if (resource === undefined) all.delete(id)
       else all.set(id, resource)
-      known.clear()
+      knownUntil = undefined
     }
     await followKind(store, kind, note, { signal, log })
     return all
@@ -34,14 +36,22 @@ export async function followPolicy(
   const [projects, roles] = [await inMemory(projectKind), await inMemory(roleKind)]
   const [groups, grants] = [await inMemory(userGroupKind), await inMemory(grantKind)]
 
+  const endOf = ({ config }: Resource<GrantConfig>) => (config.expiresAt ? Date.parse(config.expiresAt) : Infinity)
+  const current = () => [...grants.values()].filter(grant => endOf(grant) > Date.now())
+  const forgetOutdated = () => {
+    if (knownUntil !== undefined && knownUntil > Date.now()) return
+    known.clear()
+    knownUntil = current().reduce((first, grant) => Math.min(first, endOf(grant)), Infinity)
+  }
+
   const grantsOfUser = (name: string) => {
     const external = new Set(directory.externalGroupsOf(name))
     const isMember = ({ users, externalGroups }: UserGroupConfig) =>
       users.includes(name) || externalGroups.some(group => external.has(groupKey(group)))
     const own = new Set([...groups.values()].flatMap(({ id, config }) => (isMember(config) ? id : [])))
-    return [...grants.values()].filter(({ config }) => config.user === name || own.has(config.userGroupId ?? ''))
+    return current().filter(({ config }) => config.user === name || own.has(config.userGroupId ?? ''))
   }
-  const grantsOfToken = (id: string) => [...grants.values()].filter(({ config }) => config.tokenId === id)
+  const grantsOfToken = (id: string) => current().filter(({ config }) => config.tokenId === id)
 
   const effectOf = ({ config }: Resource<GrantConfig>) => {
     const [role, scopeId] = [roles.get(config.roleId), scopeIdOf(config)]
@@ -50,6 +60,7 @@ export async function followPolicy(
     return { permissions: withImplied(role.config.permissions), scopeId }
   }
   const rightsWith = (role: Role, subject: string, granted: () => Resource<GrantConfig>[]): Rights => {
+    forgetOutdated()
     const key = `${role} ${subject}`
     const rights =
       known.get(key) ?? rightsFrom([{ permissions: ROLE_PERMISSIONS[role] }, ...granted().flatMap(effectOf)])
@@ -68,6 +79,7 @@ export async function followPolicy(
     grants,
     grantsOfUser,
     grantsOfToken,
+    expiring: () => [...grants.values()].filter(({ config }) => config.expiresAt),
     ofUser,
     rightsOf({ id, role, via }: Pick<Principal, 'id' | 'role' | 'via'>): Rights {
       if (via === 'session') return ofUser(id, role)

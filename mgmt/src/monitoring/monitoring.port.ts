@@ -32,6 +32,7 @@ import type { CephCluster } from '../storage/types/ceph/cluster.schema.ts'
 import type { UpdateFeed } from '../updates/feed/feed.schema.ts'
 import type { HostUpdate } from '../updates/host/update.schema.ts'
 import type { VmAtRisk } from '../vms/failover/failover.port.ts'
+import type { StaleSnapshot } from '../vms/snapshots/snapshot-cost.rules.ts'
 import type { AlertRule } from './alerts/custom/alert-rule.schema.ts'
 import type { Problem } from './alerts/problems.rules.ts'
 import type { Trend } from './insights/forecast.rules.ts'
@@ -154,6 +155,7 @@ export interface MonitoringPort {
   /** Those at which it has restarted a crashed VM of this host. */
   restarts(): Task[]
   vmsAtRisk(): Promise<VmAtRisk[]>
+  staleSnapshots(): StaleSnapshot[]
   /** Undefined while high availability is disabled. */
   failoverCapacity(): Promise<FailoverCapacity | undefined>
 }

@@ -116,6 +116,7 @@ export const monitoringPort = (
       .items.filter(task => task.requestor === 'system' || task.kind === 'audit.verify'),
   takeOvers: () => tasks.list({ limit: RECENT }).items.filter(task => task.kind === 'cluster.failover'),
   restarts: () => tasks.list({ status: 'succeeded', limit: RECENT }).items.filter(task => task.kind === 'vm.restart'),
+  staleSnapshots: () => features().vms.service.snapshots.sizes.stale(),
   vmsAtRisk: async () => await features().vms.service.failover.atRisk(),
   async failoverCapacity() {
     if (features().failover.service.activeGeneration() === undefined) return undefined

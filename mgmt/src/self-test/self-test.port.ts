@@ -18,7 +18,7 @@ export interface TestedVms {
   get(id: string): { vm: Vm; revision: number }
   create(wanted: VmCreate, by: Requestor): Promise<{ task: Task; vmId: string }>
   update(id: string, change: VmUpdate, revision: number, by: Requestor): Promise<unknown>
-  remove(id: string, deleteVolumes: boolean, by: Requestor): Promise<Task>
+  remove(id: string, deleteVolumes: boolean, by: Requestor, how: { isFinal: boolean }): Promise<Task>
   power(id: string, action: VmAction, by: Requestor): Promise<Task>
   addDisk(id: string, disk: NewDisk, by: Requestor): Promise<Task>
   addNic(id: string, nic: NewNic): Promise<unknown>

@@ -78,7 +78,7 @@ export async function deleteTestVm(
       const isOff = error instanceof ApiError && error.code === 'illegal_state'
       if (!isOff) throw error
     })
-    await step(() => ports.vms.remove(vm.id, true, BY_SELF_TEST), {
+    await step(() => ports.vms.remove(vm.id, true, BY_SELF_TEST, { isFinal: true }), {
       method: 'DELETE',
       path,
       headers: { 'if-match': '*' },

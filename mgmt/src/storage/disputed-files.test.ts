@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { endDisputes, markDisputedVms } from '../cluster/records/disputed-vms.ts'
+import { disableBin } from '../testing/bin.ts'
 import { testStorage } from '../testing/storage.ts'
 
 const MIB = 2 ** 20
@@ -28,6 +29,7 @@ async function removedHost() {
 
 it('a removed host forgets a volume that it has lost, and deletes only the files of newer ones', async () => {
   await using host = await removedHost()
+  await disableBin(host.t.storage)
   const { t, id } = host
   for (const each of [id, await host.create('newer')]) {
     const task = await t.storage.volumes.remove(each, (await t.storage.volumes.get(each)).revision, who)

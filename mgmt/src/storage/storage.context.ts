@@ -2,6 +2,7 @@ import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core } from '../core/api/ports.ts'
 import type { ImportPort, StorageUsagePort } from '../vms/vm.port.ts'
+import type { Bin } from './bin/bin.ts'
 import type { Claims } from './claims/claims.ts'
 import type { PoolService } from './pools/pool.service.ts'
 import type { FileQuota } from './quota/file-quota.ts'
@@ -14,6 +15,7 @@ export interface StorageContext {
   readonly records: StorageRecords
   readonly claims: Claims
   readonly quota: FileQuota
+  readonly bin: Bin
   /** Read late, because the service for VMs is created after this one. */
   readonly usage: () => StorageUsagePort
   readonly imports: () => ImportPort

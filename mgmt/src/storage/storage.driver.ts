@@ -17,6 +17,8 @@ import type { VolumeWriter } from './volumes/layer.port.ts'
 export interface Space {
   capacityBytes: number
   availableBytes: number
+  /** The part of `availableBytes` that the recycle bin uses. Drivers do not know it. */
+  binBytes?: number
   /** All volumes are fully allocated, so none needs more space while its VM writes. */
   isThick?: boolean
   /** The last attempt to use the new space of an enlarged disk failed. */
@@ -143,6 +145,8 @@ export interface TrackingDriver {
 export interface VolumeDriver {
   /** A live move into this pool allocates the full size of the volume: only offline copies skip empty blocks. */
   readonly storesZeros?: boolean
+  /** The space of a deleted volume is reported as free only after a while. */
+  readonly freesLate?: boolean
   /** Throws `unavailable` with the reason when the pool is not available (its file system is not mounted). */
   space(): Promise<Space>
   /** Absolute path of the file that a volume is created with; later it may be a link to the current one. */

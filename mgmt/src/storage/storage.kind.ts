@@ -42,6 +42,8 @@ const VolumeRecord = z.strictObject({
   limits: StoredDiskLimits.optional(),
   /** The current file, when it is not the one that the volume was created with. */
   file: VolumeFile.optional(),
+  /** Its entry in the recycle bin, which has its name and its project. Requires level 5. */
+  binId: Id.optional(),
   /** Another pool that may contain files of it, during a move and until they are deleted. */
   leftIn: z
     .strictObject({
@@ -110,7 +112,9 @@ export const volumeKind = defineKind({
   inProjects: true,
   restore: { never: 'A volume comes back with its pool, or with the backup of its VM.' },
   config: VolumeRecord,
-  usage: { storageGiB: ({ sizeBytes, claimedBytes = 0 }) => Math.max(sizeBytes, claimedBytes) / 2 ** 30 },
+  usage: {
+    storageGiB: ({ sizeBytes, claimedBytes = 0, binId }) => (binId ? 0 : Math.max(sizeBytes, claimedBytes) / 2 ** 30),
+  },
   hasGrownAlready: ({ sizeBytes, claimedBytes = 0 }) => claimedBytes <= sizeBytes,
 })
 

@@ -6,6 +6,7 @@ import type { TaskContext } from '../core/tasks/task-engine.ts'
 import type { DiskLimits } from '../model/hardware/hardware.schema.ts'
 import type { Provisioning } from '../model/vms/provisioning.schema.ts'
 import type { ArchivePort } from './archive/archive.port.ts'
+import type { BinPort } from './bin/bin.port.ts'
 import type { ClaimPort } from './claims/claims.port.ts'
 import type { ExportPort } from './export/export.port.ts'
 import type { VolumeMovePort } from './migration/move.port.ts'
@@ -65,7 +66,7 @@ export interface VolumePort {
     },
     task: TaskContext,
   ): Promise<{ id: string }>
-  /** Deletes record and file; does nothing when the volume does not exist. */
+  /** Deletes record and file for good; does nothing when the volume does not exist, or is in the recycle bin. */
   deleteVolume(volumeId: string): Promise<void>
   /** Volumes created for `ownerId` (a VM), to clean up after an interrupted creation. */
   volumesOwnedBy(ownerId: string): Promise<string[]>
@@ -161,6 +162,7 @@ export interface PoolSpacePort {
 /** The storage interface that VMs use. */
 export interface StoragePort extends VolumePort, ImagePort, PoolPort, PoolAccessPort, PoolLossPort {
   readonly archives: ArchivePort
+  readonly bin: BinPort
   readonly claims: ClaimPort
   readonly exports: ExportPort
   readonly layers: LayerPort

@@ -19,10 +19,20 @@ const RESERVE = { share: 0.05, maxBytes: 100 * 1024 ** 3 }
 /** Usage at which a pool gets a warning. */
 const FILLING = 0.8
 
+const reserveOf = ({ capacityBytes }: Space) => Math.min(capacityBytes * RESERVE.share, RESERVE.maxBytes)
+
 /** Space that new files may use in a pool. */
-export function usableBytesIn({ capacityBytes, availableBytes }: Space): number {
-  return Math.max(0, Math.floor(availableBytes - Math.min(capacityBytes * RESERVE.share, RESERVE.maxBytes)))
-}
+export const usableBytesIn = (space: Space): number => Math.max(0, Math.floor(space.availableBytes - reserveOf(space)))
+
+/** The space that can be written to without purging the recycle bin. */
+export const withoutBin = ({ binBytes = 0, ...space }: Space): Space => ({
+  ...space,
+  availableBytes: space.availableBytes - binBytes,
+})
+
+/** The recycle bin keeps twice the reserve free, so that it is purged before a transfer is aborted. */
+export const bytesAboveMargin = (space: Space): number => space.availableBytes - 2 * reserveOf(space)
+export const isShortOfSpace = (space: Space): boolean => bytesAboveMargin(space) < 0
 
 export const UPLOAD_EXPIRY_MS = 7 * 24 * 3600 * 1000
 

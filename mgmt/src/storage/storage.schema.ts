@@ -47,6 +47,10 @@ export const Pool = z.strictObject({
     capacityBytes: z.number(),
     usedBytes: z.number(),
     availableBytes: z.number(),
+    recycleBinBytes: z
+      .number()
+      .optional()
+      .meta({ description: 'the part of `availableBytes` that the recycle bin uses' }),
     provisionedBytes: z.number().optional().meta({
       description: 'total provisioned size of all volumes; with thin volumes it can exceed the capacity',
     }),

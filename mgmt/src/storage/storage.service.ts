@@ -4,6 +4,8 @@ import type { Core, Service } from '../core/api/ports.ts'
 import type { WithoutHost } from '../core/api/silent-host.ts'
 import type { ImportPort, StorageUsagePort } from '../vms/vm.port.ts'
 import { createArchives } from './archive/archives.ts'
+import { createBin } from './bin/bin.ts'
+import type { BinContext } from './bin/purger.ts'
 import type { Holder } from './claims/claim.rules.ts'
 import { createClaims } from './claims/claims.ts'
 import { keepClaims } from './claims/claims.worker.ts'
@@ -102,12 +104,19 @@ export function createStorageService(
   parent: Core,
   drivers: StorageDrivers,
   ports: { readonly usage: StorageUsagePort; readonly imports: ImportPort; readonly peers?: StreamPort },
-  now: () => number = Date.now,
+  now: () => number = () => Date.now(),
 ): StorageService {
   const core = { ...parent, workers: parent.workers.group() }
   const records = storageRecords(core)
   const recover = (pool: StoredPool) => recoverStorage(context, images, pool)
-  const opened = createPoolService(core, records, drivers, recover, id => ports.usage.volumeIsOpen(id))
+  const opened = createPoolService(
+    core,
+    records,
+    drivers,
+    recover,
+    id => ports.usage.volumeIsOpen(id),
+    (poolId, bytes): Promise<boolean> => bin.makeRoom(poolId, bytes),
+  )
   const { hostId } = core
   const identity = { self: drivers.self ?? (() => ({ hostId, hostName: hostId, clusterId: undefined, generation: 0 })) }
   const self = () => identity.self()
@@ -115,7 +124,7 @@ export function createStorageService(
   const pools = guardedPools(opened, claims, core.log)
   const spaceClaims = createStorageClaims(core, records.uploads)
   const quota = createFileQuota(spaceClaims, records.uploads)
-  const context: StorageContext = {
+  const withoutBin: BinContext = {
     core,
     pools,
     records,
@@ -125,6 +134,8 @@ export function createStorageService(
     imports: () => ports.imports,
     now,
   }
+  const bin = createBin(withoutBin, volume => volumes.erase(volume.id))
+  const context: StorageContext = { ...withoutBin, bin }
   const poolChanges = createPoolChanges(context, drivers.poolTypes, drivers.peers)
   const images = createImageService(context)
   const imageCopies = createImageCopies(context, images, drivers.imagePeers)
@@ -148,6 +159,7 @@ export function createStorageService(
     images,
     imageCopies,
     claims,
+    bin,
     volumes,
     moves: {
       ...createVolumeMoves(context),
@@ -223,6 +235,7 @@ export function createStorageService(
     async start() {
       await records.images.load(core.workers.signal)
       await records.volumes.load(core.workers.signal)
+      await records.bin.load(core.workers.signal)
       await poolChanges.finishInterrupted()
       await pools.start()
       ports.peers?.serveStreams(transfers.serve, TRANSFER_PREFIX)

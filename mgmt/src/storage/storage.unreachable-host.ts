@@ -18,7 +18,7 @@ export function storageOfUnreachableHost(
 
     volumes: async host =>
       (await records.volumes.list())
-        .filter(({ hostId }) => hostId === host.id)
+        .filter(({ hostId, config }) => hostId === host.id && config.binId === undefined)
         .map(({ id, name, projectId, config, phase, createdAt, updatedAt }): Volume => {
           const { poolId, sizeBytes, description, sourceImageId, file } = config
           const [attachedTo = null] = usage().usersOfVolume(id)

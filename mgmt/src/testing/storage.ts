@@ -59,6 +59,9 @@ export async function testStorage(options: TestStorageOptions = {}) {
     stablePowerOf: id => (open.has(id) ? 'running' : 'off'),
     copyFrozen: () => Promise.reject(new Error('there are no VMs')),
     usersOfImage: id => used.get(id) ?? [],
+    forgetDeleted: async () => [],
+    forgetDeletedSnapshotsOf: async () => {},
+    responds: async () => true,
   }
   let now = Date.now()
   const { poolTypes = {}, peers, imagePeers } = options

@@ -22,6 +22,7 @@ import { createSimVmDriver } from '../vms/sim/vm.driver.sim.ts'
 import type { VmPorts } from '../vms/vm.context.ts'
 import type { VmDriver } from '../vms/vm.driver.ts'
 import { createVmService, type VmService, type VmServiceOptions } from '../vms/vm.service.ts'
+import { disableBin } from './bin.ts'
 import { type TestCore, testCore } from './core.ts'
 
 export const BY = { name: 'admin' }
@@ -126,6 +127,8 @@ export interface TestVmsOptions {
   streams?: StreamPort
   /** Those of services after the first one, when the first is killed. */
   laterStreams?: StreamPort
+  /** Deletions are final. */
+  withoutBin?: boolean
   /** The caller starts the storage and the service. */
   isStopped?: boolean
   prepare?: (parts: { core: TestCore; driver: ReturnType<typeof createSimVmDriver>; ports: VmPorts }) => Promise<void>
@@ -201,6 +204,7 @@ export async function testVms(options: TestVmsOptions = {}) {
   const service = build(true)
   usage = service
   if (!options.isStopped) await storage.start()
+  if (options.withoutBin) await disableBin(storage)
   await options.prepare?.({
     core,
     driver,

@@ -1,6 +1,8 @@
 import { ifSaved, NEVER_SAVED, systemSetting } from '../core/api/system-setting.ts'
 import type { Consumer } from '../core/shares/share.rules.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
+import { RecycleBinSettings } from '../storage/bin/bin.schema.ts'
+import { binRoutes } from './bin/bin.routes.ts'
 import { viewerRoutes } from './console/viewer/viewer.routes.ts'
 import { createViewers } from './console/viewer/viewers.ts'
 import { windowsSetupRoutes } from './customisation/windows/setup.routes.ts'
@@ -50,7 +52,7 @@ export function vmsFeature(
     service.openConsole(id, 'vnc', signal, consumer)
   // Several simulations run on one computer.
   const viewers = createViewers(openScreen, core.log, sim && 0, () => ports.certificate.trustedContext())
-  const relations = createRelations(service.backups.context, service.snapshots, ports)
+  const relations = createRelations(service.backups.context, service, ports)
   const limits = migrationSettings(core)
   const incoming = createIncomingVms(
     service.backups.context,
@@ -65,6 +67,7 @@ export function vmsFeature(
       importRoutes(service),
       proxmoxBackupRoutes(service.proxmoxBackups),
       vmRoutes(service, relations),
+      binRoutes(service.bin, ports.storage.bin),
       bootOnceRoutes(service),
       relationRoutes(relations),
       secureBootRoutes(service.secureBoot),
@@ -85,6 +88,14 @@ export function vmsFeature(
     checks: { hypervisor: () => driver.ping() },
     restorers: [folderRestorer(service.folders), scheduleRestorer(core, service.schedules)],
     systemSettings: [
+      systemSetting({
+        key: 'recycle-bin',
+        title: 'Recycle bin',
+        scope: 'installation',
+        schema: RecycleBinSettings,
+        read: () => ports.storage.bin.settings.get().then(ifSaved),
+        write: saved => ports.storage.bin.settings.change(saved, NEVER_SAVED),
+      }),
       systemSetting({
         key: 'migration-limits',
         title: 'Migration limits',

@@ -45,6 +45,7 @@ import { inProject } from './restrictions/project-spec.ts'
 import { hasOpenPort } from './vlans/open-ports.rules.ts'
 import type { ObservedVm, VmDriver, VmSpec } from './vm.driver.ts'
 import type { VmObserver } from './vm.observer.ts'
+import type { Belonging } from './vm.port.ts'
 import { type VmVerb, whyNot } from './vm.rules.ts'
 import type { StoredVm, VmRecords } from './vm.store.ts'
 import { driftOf, FENCED, powerOf, viewOf } from './vm.view.ts'
@@ -91,6 +92,8 @@ export interface VmContext extends VmLocks {
   finishArrival(id: string): Promise<void>
   /** Where the parts above add their steps to `finishArrival`, `tools.deleteDependents` and `tools.replicateFirmware`. */
   readonly hooks: Record<'arrival' | 'deletion' | 'firmware', ((id: string) => Promise<void>)[]>
+  /** By the names under which the recycle bin stores them. */
+  readonly belongings: Map<string, Belonging>
   /** Why clones did not get their own identity. */
   readonly customisationProblems: Map<string, string>
   /** Drops what is cached about a deleted VM, and reports the deletion. */
@@ -134,7 +137,13 @@ export function createContext(
     /** Those that the layers above provide. */
     tools: Pick<
       StepTools,
-      'gate' | 'startNew' | 'resumeRestore' | 'hasUnfinishedSnapshot' | 'refuseInSnapshot' | 'refuseFrozen'
+      | 'gate'
+      | 'keepingVm'
+      | 'startNew'
+      | 'resumeRestore'
+      | 'hasUnfinishedSnapshot'
+      | 'refuseInSnapshot'
+      | 'refuseFrozen'
     >
   },
 ): VmContext {
@@ -301,6 +310,7 @@ export function createContext(
     },
     finishArrival: id => runHooks('arrival', id),
     hooks,
+    belongings: new Map(),
     customisationProblems,
     hasAgent: parts.hasAgent,
     forget(id) {

@@ -1,15 +1,17 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import type { Requestor } from '../core/api/ports.ts'
+import type { Step } from '../core/kinds/transaction.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
 import type { Charge } from '../host/memory/budget.rules.ts'
 import type { KilledVm } from '../host/memory/memory.schema.ts'
+import type { BinUsagePort } from '../storage/bin/bin.port.ts'
 import type { DiskFile } from '../storage/storage.port.ts'
 import type { CopyTask } from '../storage/volumes/layer.port.ts'
 import type { EvacuationPreview } from './migration/migration.port.ts'
 
 /** Which VMs use a volume or an image, and how. */
-export interface StorageUsagePort {
+export interface StorageUsagePort extends BinUsagePort {
   usersOfVolume(volumeId: string): ResourceRef[]
   /** VMs that have it in a snapshot, whether it is still one of their disks or not. */
   snapshotsOfVolume(volumeId: string): ResourceRef[]
@@ -28,6 +30,14 @@ export interface StorageUsagePort {
     task: CopyTask & Pick<TaskContext, 'log'>,
   ): Promise<void>
   usersOfImage(imageId: string): ResourceRef[]
+}
+
+/** Records of another part that are deleted with their VM, and come back with it from the recycle bin. */
+export interface Belonging {
+  /** As JSON; undefined when the VM has none. */
+  save(vmId: string): Promise<unknown>
+  /** The steps join the commit that creates the VM. `notes` say what does not come back. */
+  restoring(vmId: string, saved: unknown): Promise<{ steps: Step[]; notes: string[]; committed?(): void }>
 }
 
 /** Which VMs use a network. */

@@ -15,14 +15,14 @@ import { vmRoutes } from './vm.routes.ts'
 
 /** The real routes on a real socket. `allowed` is the result of the session check of consoles. */
 async function serve() {
-  const t = await testVms()
+  const t = await testVms({ withoutBin: true })
   const app = createServer(t.core.log, undefined)
   useSchemas(app, { validateResponses: true })
   handleErrors(app)
   app.decorateRequest('stillAllowed', () => true)
   await app.register(websocket)
   // The schemas are zod's; only the provider type tells the compiler so.
-  const relations = createRelations(t.service.backups.context, t.service.snapshots, {
+  const relations = createRelations(t.service.backups.context, t.service, {
     routing: { plan: async () => [] },
   })
   await app.register(async scope => vmRoutes(t.service, relations)(scope as unknown as Api), { prefix: '/api/v1' })

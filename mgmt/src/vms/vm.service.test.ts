@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { newId } from '../core/lib/id.ts'
+import { disableBin } from '../testing/bin.ts'
 import { BY, NETWORK_ID, testVms, wanted } from '../testing/vms.ts'
 
 describe('creating', () => {
@@ -273,6 +274,7 @@ test('a medium that could not be changed permanently is removed from the running
 describe('disks and network adapters', () => {
   test('a new disk and an existing volume are plugged into a running guest, and unplugged again', async () => {
     await using t = await testVms()
+    await disableBin(t.storage)
     const id = await t.make({ start: true, disks: [] })
     const other = await t.make({ name: 'web-2' })
     const free = t.service.get(other).vm.config.disks[0]
@@ -325,6 +327,7 @@ describe('disks and network adapters', () => {
 describe('deleting', () => {
   test('removes definition, volumes and name, or keeps the volumes', async () => {
     await using t = await testVms()
+    await disableBin(t.storage)
     const id = await t.make()
     expect((await t.ended(t.service.remove(id, true, BY))).status).toBe('succeeded')
     expect(() => t.service.get(id)).toThrow(/There is no/)

@@ -7,6 +7,7 @@ import type { SilentHost } from '../core/api/silent-host.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { Vm, VmAction, VmClone, VmCreate, VmMoveDisks, VmPreview, VmUpdate } from '../model/vms/vm.schema.ts'
 import { createVmBackups, type VmBackups } from './backup/index.ts'
+import { createVmBin, type VmBin } from './bin/bin.service.ts'
 import { cloneTo } from './clones/vm.clone-elsewhere.ts'
 import { frozenCopier } from './clones/vm.copy-frozen.ts'
 import { type ConsoleSessions, createConsoleSessions } from './console/console-sessions.ts'
@@ -34,6 +35,7 @@ import { createAgents } from './guest/agent.ts'
 import { createGuestService, type GuestService } from './guest/guest.service.ts'
 import { createSeenAgents } from './guest/seen-agents.ts'
 import { createProxmoxBackups, type ProxmoxBackups } from './import/backups.ts'
+import { importFromUrl } from './import/from-url.ts'
 import { type ImportPreview, type ImportPreviewRequest, VmImport } from './import/import.schema.ts'
 import { previewImport } from './import/preview.ts'
 import { importVm } from './import/vm.import.ts'
@@ -88,6 +90,7 @@ export interface VmService
   readonly diskMoves: Pick<DiskMoves, 'move' | 'recover'>
   readonly failover: VmFailover
   readonly backups: VmBackups
+  readonly bin: VmBin
   readonly importClaims: Map<string, ImportClaim>
   readonly secureBoot: SecureBootService
   readonly windowsSetup: WindowsSetupService
@@ -123,7 +126,7 @@ export interface VmService
   /** The custom cloud-config of a VM. */
   userData(id: string): string
   clone(id: string, wanted: VmClone, by: Requestor): Promise<{ task: Task; vmId: string }>
-  remove(id: string, deleteVolumes: boolean, by: Requestor): Promise<Task>
+  remove(id: string, deleteVolumes: boolean, by: Requestor, how?: { isFinal: boolean }): Promise<Task>
   power(id: string, action: VmAction, by: Requestor & StartOverrides): Promise<Task>
   /** Throws what a start would, or its task. */
   previewStart(id: string, override?: StartOverrides): Promise<VmStartPreview>
@@ -211,10 +214,11 @@ export function createVmService(
     tools: {
       gate: withSiteGate({ ...power, ...createAdmission(gateContext) }, options.siteGate),
       startNew: (id): Promise<void> => startVm(context, id, { reason: 'user', isDefined: true }),
+      keepingVm: (...deletion): ReturnType<VmBin['keepingVm']> => bin.keepingVm(...deletion),
       resumeRestore: (id, start): Promise<void> => backups.startOnExport(id, start),
       hasUnfinishedSnapshot: id =>
         snapshotStore.ofVm(id).some(({ phase, config }) => phase === 'creating' || config.revert !== undefined),
-      refuseInSnapshot: volumeId => refuseInSnapshot(snapshotStore, volumeId),
+      refuseInSnapshot: volumeId => refuseInSnapshot(snapshotStore, records, volumeId),
       refuseFrozen: (volumeId, path) => refuseFrozen(snapshotStore, volumeId, path),
     },
   })
@@ -254,6 +258,7 @@ export function createVmService(
   )
   const guests = createGuestService(context, agentOf)
   const backups = createVmBackups({ ...context, networks, guests, agentOf }, options.repositories)
+  const bin = createVmBin({ ...backups.context, snapshots, noteAgent: seenAgents.note }, snapshotStore, placement)
   const repairs = createRepairs(context, snapshots, backups)
   const customiser = createCustomiser(context, agentOf, options)
   const windowsSetup = createWindowsSetupService(context)
@@ -273,6 +278,7 @@ export function createVmService(
     diskMoves,
     failover,
     backups,
+    bin,
     importClaims,
     secureBoot: createSecureBootService(context),
     windowsSetup,
@@ -316,11 +322,7 @@ export function createVmService(
     previewCreate: wanted => previewVm(context, wanted),
     proxmoxBackups: createProxmoxBackups(context),
     import: (wanted, by) => importVm(context, wanted, by),
-    async importFrom({ url, checksum }, wanted, by) {
-      const { name = (await previewImport(context, { ...wanted, url }, by)).name, poolId, projectId } = wanted
-      const source = { name: `${name.slice(0, 59)}.ova`, url, checksum, poolId, projectId }
-      return await storage.archives.download(source, { ...wanted, name }, by)
-    },
+    importFrom: (source, wanted, by) => importFromUrl(context, source, wanted, by),
     previewImport: (request, by) => previewImport(context, request, by),
     async importArchive(uploadId, wanted, by) {
       // Downloads continue before VMs are known.
@@ -342,7 +344,7 @@ export function createVmService(
     userData: id => context.require(id).config.cloudInit?.userData ?? '',
     clone: async (id, wanted, by) =>
       await cloneTo(context, { snapshots, placement, migration }, context.require(id), wanted, by),
-    remove: async (id, deleteVolumes, by) => await deleteVm(context, context.require(id), deleteVolumes, by),
+    remove: async (id, ...how) => await deleteVm(context, context.require(id), ...how),
     async power(id, action, by) {
       const record = context.require(id)
       if (action === 'start' && core.tasks.hasHold(id, RESTORING)) return await backups.resume(id, by)
@@ -370,6 +372,7 @@ export function createVmService(
     },
 
     ...usage,
+    ...bin.usage,
     chargesOn: context.memory.chargesOn,
     killedOn: context.memory.killedOn,
     growOpenVolume: (volumeId, sizeBytes) => growDisk(context, volumeId, sizeBytes),

@@ -1,6 +1,7 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError, notFound } from '../core/api/errors.ts'
 import type { PowerState } from '../model/vms/vm.schema.ts'
+import type { BinUsagePort } from '../storage/bin/bin.port.ts'
 import { refuseHeld, type VolumeHolders } from './context/volume-holders.ts'
 import type { SnapshotRecords } from './snapshots/snapshot.store.ts'
 import type { UsagePort } from './vm.port.ts'
@@ -17,7 +18,7 @@ export function usageOf(
   snapshots: Pick<SnapshotRecords, 'all' | 'find'>,
   powerOf: (vm: StoredVm) => PowerState,
   holders: VolumeHolders,
-): Omit<UsagePort, 'growOpenVolume' | 'copyFrozen'> {
+): Omit<UsagePort, 'growOpenVolume' | 'copyFrozen' | keyof BinUsagePort> {
   const users = (uses: (vm: StoredVm) => boolean) => [...records.complete()].filter(uses)
   const ofVolume = (volumeId: string) => users(vm => vm.config.disks.some(disk => disk.volumeId === volumeId))
   return {

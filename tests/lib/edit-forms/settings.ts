@@ -20,6 +20,12 @@ export const SETTINGS_FORMS: Record<string, EditForm> = {
     mine: ['Memory limit', '400', { limitPercent: 400 }],
     theirs: ['PUT', '/settings/memory', { ksm: true }],
   },
+  'the recycle bin': {
+    source: 'settings/RecycleBinTab',
+    open: ['/settings?tab=recycle-bin'],
+    mine: ['Keep deleted items for', '48', { hours: 48 }],
+    theirs: ['PUT', '/settings/recycle-bin', { exemptProjectIds: ['00000000-0000-7000-8000-000000000001'] }],
+  },
   'the retention of the audit log': {
     source: 'audit/RetentionDialog',
     open: ['/audit', 'Retention'],

@@ -37,6 +37,7 @@ const ofVm = about(({ vmId }: { vmId: string }) => vmId)
 
 export const SHOWN: Readonly<Record<Shown, Visibility>> = {
   vms: { lists: owned },
+  'deleted-items': { lists: owned },
   folders: { lists: owned },
   uploads: { lists: owned },
   'security-groups': { lists: owned },

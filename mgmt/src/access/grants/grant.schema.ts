@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { UserName } from '../../auth/user.schema.ts'
 import { Description, Id, ListQuery, listOf, Name, ResourceRef, Timestamp } from '../../core/api/common.schema.ts'
+import { ExpiryInput } from '../../core/api/expiry.schema.ts'
 import { PERMISSIONS } from '../../core/api/permissions.ts'
 import { GRANTABLE } from './roles.rules.ts'
 
@@ -43,6 +44,7 @@ export const GrantConfig = z.strictObject({
   // Explicit, so that a forgotten project never widens a grant.
   installation: z.boolean().optional().meta({ description: 'true instead of a project, folder or VM' }),
   ...scopeFields,
+  expiresAt: ExpiryInput.nullable().optional().meta({ description: 'when it ends; never when absent or null' }),
 })
 export type GrantConfig = z.infer<typeof GrantConfig>
 
@@ -57,7 +59,7 @@ export const GrantCreate = GrantConfig.extend({ name: Name.optional().meta({ des
     ({ installation, projectId, folderId, vmId }) => isOne(installation, projectId, folderId, vmId),
     'specify one of installation, projectId, folderId and vmId',
   )
-export const GrantUpdate = z.strictObject({ name: Name, roleId: Id }).partial()
+export const GrantUpdate = z.strictObject({ name: Name, roleId: Id, expiresAt: GrantConfig.shape.expiresAt }).partial()
 
 const Scope = ResourceRef.nullable().meta({ description: 'null for the installation' })
 const ScopePath = z

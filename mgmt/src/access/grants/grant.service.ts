@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Directory } from '../../auth/directory.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { refusePast } from '../../core/api/expiry.schema.ts'
 import { projectIdOf } from '../../core/api/project-id.ts'
 import type { Resource } from '../../core/kinds/declarations.ts'
 import { asStored, createResourceService, type ResourceCore } from '../../core/kinds/resource.service.ts'
@@ -13,6 +14,10 @@ import { scopeIdOf } from './rights.rules.ts'
 import { BUILT_IN_ROLES } from './roles.rules.ts'
 
 const DELETED = '(deleted)'
+const LEVEL_OF_EXPIRY = 5
+const LEVEL_OF_PURGE = 5
+
+const withoutExpiry = ({ expiresAt: _, ...config }: GrantConfig) => config
 
 const invalid = (field: string, message: string) => new ApiError('invalid_request', message, { details: { field } })
 
@@ -56,19 +61,27 @@ export function createGrantServices(core: ResourceCore, policy: Policy, inventor
       scopePath: containers.reverse().map(id => inventory.find(id)?.name ?? DELETED),
     }
   }
-  const checkGrant = async ({ id, config }: Resource<GrantConfig>) => {
+  const checkGrant = async ({ id, config }: Resource<GrantConfig>, before: Resource<GrantConfig> | undefined) => {
+    if (config.expiresAt !== undefined) core.level.require(LEVEL_OF_EXPIRY, 'A grant that expires')
+    if (config.expiresAt !== before?.config.expiresAt) refusePast(config.expiresAt)
     requireUsers('user', config.user ? [config.user] : [])
     const token = directory.token(config.tokenId ?? '')
     if (config.tokenId && !token) throw invalid('tokenId', `There is no token with the id ${config.tokenId}.`)
     if (token?.personal)
       throw invalid('tokenId', 'A personal token has the permissions of its owner. Grant the role to that user.')
-    if (policy.grants.values().some(other => other.id !== id && isDeepStrictEqual(other.config, config)))
+    if (
+      policy.grants
+        .values()
+        .some(other => other.id !== id && isDeepStrictEqual(withoutExpiry(other.config), withoutExpiry(config)))
+    )
       throw new ApiError('illegal_state', 'This role is already granted there.')
     return undefined
   }
 
   const roles = createResourceService(core, roleKind, {
     limit: { max: 200, advice: 'Delete unused ones.' },
+    check: async ({ config }) =>
+      void (config.permissions.includes('vms:purge') && core.level.require(LEVEL_OF_PURGE, 'The permission vms:purge')),
     view: all =>
       asStored(all).map(role => ({ ...role, state: { builtIn: BUILT_IN_ROLES.some(({ id }) => id === role.id) } })),
   })
@@ -102,6 +115,13 @@ export function createGrantServices(core: ResourceCore, policy: Policy, inventor
         grants.create({ name, ...config }),
     },
     describe,
+    /** They have ended already, on each host by its own clock. */
+    async deleteExpired(now: number): Promise<void> {
+      for (const { id, revision } of policy
+        .expiring()
+        .filter(({ config }) => Date.parse(config.expiresAt ?? '') <= now))
+        await grants.store.delete(id, revision)
+    },
     /** Deletes the grants on a project, or of a role, whose tokens have been deleted. */
     async revokeOrphans({ id: usedId }: { id: string }): Promise<void> {
       for (const { id, config } of await grants.list()) {

@@ -9,7 +9,7 @@ export const GRANTABLE = PERMISSIONS.filter(each => each !== 'public' && !IMPLIE
 /** The others only take effect in a grant on the installation. */
 export const SCOPED: ReadonlySet<Permission> = new Set([
   ...IMPLIED,
-  ...(['vms:read', 'vms:write', 'vms:power', 'vms:console', 'tasks:write'] as const),
+  ...(['vms:read', 'vms:write', 'vms:power', 'vms:console', 'vms:purge', 'tasks:write'] as const),
   ...(['storage:read', 'volumes:write', 'networks:read', 'networks:write', 'backups:read', 'backups:restore'] as const),
 ])
 

@@ -1,4 +1,4 @@
-import { ApiError } from '../../core/api/errors.ts'
+import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { projectIdOf } from '../../core/api/project-id.ts'
 import type { Kind, Resource } from '../../core/kinds/declarations.ts'
@@ -82,6 +82,7 @@ export function createTransferService(core: Core, inventory: Inventory, held: Pi
 
     async volumes(id) {
       const resource = await openKind(core, volumeKind).require(id)
+      if (resource.config.binId !== undefined) throw notFound(volumeKind.noun, id)
       const user = (await networkUsers(store)).find(({ configs }) => volumeIdsIn(configs).has(id))
       if (user !== undefined)
         throw refused(`"${resource.name}" is a disk of "${user.vm.name}". Transfer that VM instead.`)

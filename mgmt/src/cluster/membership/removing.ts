@@ -8,8 +8,8 @@ import { type Step, transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
 import { memberRecord } from '../../model/members/member.kind.ts'
 import { commitInBatches } from '../records/batches.ts'
-import { heirOf, inheritedFrom, isWitnessRecord, recordsOfHost } from '../records/shared-records.ts'
-import { leftInSharedPools } from '../records/shared-volumes.ts'
+import { heirOf, inheritedFrom, isWitnessRecord, recordsOfHost, withFollowers } from '../records/shared-records.ts'
+import { deletedItemsWith, isInBin, leftInSharedPools } from '../records/shared-volumes.ts'
 import { memberKey } from './member.store.ts'
 
 /** How often others may change what is removed. */
@@ -36,12 +36,13 @@ async function remove(store: Store, hostId: string, volumeOwnerId?: string): Pro
     const isForWitness = all.some(record => record.id === volumeOwnerId && isWitnessRecord(record))
     const keeperId = isForWitness ? heirId : volumeOwnerId
     const passing = keeperId === undefined ? [] : leftInSharedPools(all, hostId, keeperId)
-    const passed = new Set(passing.map(pathOf))
+    const deletedItems = deletedItemsWith(all, passing, keeperId ?? hostId)
+    const passed = new Set([...passing, ...withFollowers(deletedItems, all)].map(pathOf))
     const removing = recordsOfHost(all, hostId).filter(record => !passed.has(pathOf(record)))
     const inherited = heirId === undefined ? [] : inheritedFrom(all, hostId, heirId)
-    const changes = [...putsOf([...inherited, ...passing]), ...deletesOf(removing)]
+    const changes = [...putsOf([...inherited, ...deletedItems, ...passing]), ...deletesOf(removing)]
     if (!isBack) {
-      for (const record of passing) forwardedBy.set(pathOf(record), record)
+      for (const record of passing.filter(each => !isInBin(each))) forwardedBy.set(pathOf(record), record)
       for (const record of removing) removed.set(pathOf(record), record)
     }
     if (isBack || (await commitInBatches(store, [...changes, { op: 'delete', key: member }], entries, [member])))

@@ -9,7 +9,7 @@ import type { HostRole } from '../../model/members/role.schema.ts'
 import { imageKind, uploadKind } from '../../storage/storage.kind.ts'
 import { commitInBatches } from '../records/batches.ts'
 import { heirOf, inheritedFrom, recordsOfHost } from '../records/shared-records.ts'
-import { leftInSharedPools } from '../records/shared-volumes.ts'
+import { deletedItemsWith, isInBin, leftInSharedPools } from '../records/shared-volumes.ts'
 import { whyNotWitness } from '../roles/witness-records.ts'
 import { findZone } from '../zones/zone.rules.ts'
 import { memberKey, memberStore, toMember } from './member.store.ts'
@@ -62,11 +62,14 @@ export function createRoleService(core: Pick<Core, 'store' | 'hostStore' | 'host
     if (heirId === undefined)
       throw new ApiError('illegal_state', `${member.name} is the only host that runs VMs. Add another host first.`)
     // All hosts use these, so any of them can own them.
-    const images = leftInSharedPools(all, hostId, heirId).filter(({ kind }) => kind === imageKind.name)
-    const own = recordsOfHost(all, hostId).filter(record => !images.some(({ id }) => id === record.id))
+    const files = leftInSharedPools(all, hostId, heirId).filter(each => each.kind === imageKind.name || isInBin(each))
+    const passing = [...files, ...deletedItemsWith(all, files, heirId)]
+    const own = recordsOfHost(all, hostId).filter(
+      record => !isInBin(record) && !passing.some(({ id }) => id === record.id),
+    )
     const reasons = [...whyNotWitness(member.name, own), ...(await whyBusy(member.name))]
     if (reasons.length > 0) throw new ApiError('illegal_state', reasons.join(' '))
-    const passed = putsOf([...inheritedFrom(all, hostId, heirId), ...images])
+    const passed = putsOf([...inheritedFrom(all, hostId, heirId), ...passing])
     // The heir must not become a witness at the same moment.
     return await commitInBatches(store, [...passed, put], entries, [memberKey(heirId)])
   }

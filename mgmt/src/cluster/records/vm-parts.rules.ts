@@ -7,6 +7,7 @@ const Links = z.object({
   config: z.object({
     vmId: z.string().optional(),
     poolId: z.string().optional(),
+    volumes: z.array(z.object({ id: z.string() })).default([]),
     disks: z.array(z.looseObject({ volumeId: z.string() })).default([]),
   }),
 })
@@ -15,8 +16,13 @@ const linksOf = ({ value }: RawRecord) => Links.safeParse(value).data?.config
 export const isVm = ({ kind }: RawRecord): boolean => kind === 'vms'
 export const poolIdOf = (volume: RawRecord): string | undefined => linksOf(volume)?.poolId
 
-/** The paths of the volumes of a VM, or of the VM and the volumes of a snapshot. */
+/**
+ * The paths of the volumes of a VM, or of the VM and the volumes of a snapshot. To its snapshots, an entry of the
+ * recycle bin is a VM.
+ */
 export function partsOf(record: RawRecord): string[] {
+  if (record.kind === 'deleted-items')
+    return [`vms/${record.id}`, ...(linksOf(record)?.volumes ?? []).map(({ id }) => `volumes/${id}`)]
   const links = isVm(record) || record.kind === 'snapshots' ? linksOf(record) : undefined
   const volumes = links?.disks.map(({ volumeId }) => `volumes/${volumeId}`) ?? []
   return links?.vmId === undefined ? volumes : [`vms/${links.vmId}`, ...volumes]

@@ -25,6 +25,7 @@ export type MemberScope = 'resource' | 'visible' | 'container' | 'new' | 'task' 
 export type Shown =
   | 'alerts'
   | 'backups'
+  | 'deleted-items'
   | 'exports'
   | 'folders'
   | 'images'

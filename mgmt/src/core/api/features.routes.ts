@@ -42,6 +42,9 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'automatic-lock-out': 5,
   'alert-history': 5,
   'guest-isolation': 5,
+  'recycle-bin': 5,
+  'expiring-snapshots': 5,
+  'expiring-grants': 5,
 }
 
 const ApiInfo = z

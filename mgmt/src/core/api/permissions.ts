@@ -6,6 +6,7 @@ export const PERMISSIONS = [
   'vms:write',
   'vms:power',
   'vms:console',
+  'vms:purge',
   'storage:read',
   'storage:write',
   'volumes:write',

@@ -6,6 +6,8 @@ import type { KindStore, RecordKeeper } from './kind-store.ts'
 export interface CachedRecords<C> extends Pick<KindStore<C>, 'create' | 'update' | 'delete'> {
   /** Reads all records, and follows what other hosts change until `signal` is aborted; to be called first. */
   load(signal: AbortSignal): Promise<void>
+  /** After a transaction, whose records would arrive a moment later. */
+  refresh(id: string): Promise<void>
   find(id: string): StoredRecord<C> | undefined
   all(): Iterable<StoredRecord<C>>
 }
@@ -53,6 +55,7 @@ export function cachedRecords<C>(
       }
       await records.follow(note, { signal, log })
     },
+    refresh: reread,
     find: id => cache.get(id),
     all: () => cache.values(),
     create: async (...record) => keep(await records.create(...record)),

@@ -84,6 +84,16 @@ export interface KindStore<C, R = StoredRecord<C>> extends KindReader<R> {
   ): Promise<R>
   /** Releases its name; does nothing when it does not exist. Throws `etag_mismatch` and `in_use`. */
   delete(id: string, ifRevision?: number, options?: ChangeOptions): Promise<void>
+  /** The step of a transaction that creates a resource, with its former date if it comes back. It publishes no event. */
+  creating(
+    resource: NewResource<R> & { id: string; createdAt?: string },
+    options?: Pick<ChangeOptions, 'createdId'>,
+  ): Step
+  /**
+   * The step of a transaction that changes any fields of a resource of any host. No quota and no loss refuses it, and it
+   * publishes no event.
+   */
+  rewriting(id: string, change: (current: R) => { [Field in keyof R]?: R[Field] | undefined }): Step
   /** The step of a transaction that changes the config of a resource. It publishes no event. */
   updating(id: string, change: (config: C) => C, options?: Pick<ChangeOptions, 'createdId'>): Step
   /** The step of a transaction that gives `current` to another project. It fails when `current` has changed. */
@@ -274,6 +284,20 @@ export function openKind<C, S extends Scope>(
       if (!isWritten) return result as R
       publish(id, 'updated')
       return { ...(result as R), revision } as R
+    },
+
+    creating: (resource, options) => async () => {
+      const now = new Date().toISOString()
+      const next = { createdAt: now, ...resource, revision: 0, updatedAt: now } as unknown as R
+      return joinWrites(await writing(next, undefined, undefined, options), { conditions: [asRead(next)] })
+    },
+
+    rewriting: (id, change) => async () => {
+      const found = await read(id)
+      if (found === undefined) throw notFound(kind.noun, id)
+      const { current, stored } = found
+      const next = { ...current, ...change(current), updatedAt: new Date().toISOString() }
+      return joinWrites(await writing(next, current, stored, { ignoresLimits: true }), { reads: [asRead(current)] })
     },
 
     updating: (id, change, options) => async () => {

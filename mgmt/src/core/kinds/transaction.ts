@@ -78,6 +78,12 @@ export const joinWrites = (...writes: readonly Write[]): Write => ({
   isContended: writes.some(write => write.isContended),
 })
 
+/** Several steps as one. */
+export const allOf =
+  (steps: readonly Step[]): Step =>
+  async () =>
+    joinWrites(...(await Promise.all(steps.map(step => step()))))
+
 /** The condition that a key stays as it is now. */
 export const asItIs = async (store: Store, key: string): Promise<Condition> => ({
   key,

@@ -37,7 +37,7 @@ import { nvmeProblems } from './storage-paths.rules.ts'
 import { failedTaskProblems, failoverProblems, restartProblems } from './tasks.rules.ts'
 import { feedProblems } from './update-feed.rules.ts'
 import { upsProblems } from './ups.rules.ts'
-import { deepChainProblems, hungVmProblems } from './vm-health.rules.ts'
+import { deepChainProblems, hungVmProblems, staleSnapshotProblems } from './vm-health.rules.ts'
 import { workerProblems } from './workers.rules.ts'
 import { delayProblems, zoneQuorumProblems } from './zones.rules.ts'
 
@@ -219,7 +219,10 @@ export function ownSources(
     'backing files': {
       kinds: ['vm'],
       every: 10 * MINUTE,
-      check: async () => deepChainProblems(await port.attachedVolumes()),
+      check: async () => [
+        ...deepChainProblems(await port.attachedVolumes()),
+        ...staleSnapshotProblems(port.staleSnapshots()),
+      ],
     },
     pools: {
       kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted', 'service', 'mirror'],

@@ -1,7 +1,9 @@
+import { formatSize } from '../../core/lib/size.ts'
 import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import type { Vm } from '../../model/vms/vm.schema.ts'
 import type { Volume } from '../../storage/storage.schema.ts'
 import { NOT_RESPONDING } from '../../vms/libvirt/silence.rules.ts'
+import type { StaleSnapshot } from '../../vms/snapshots/snapshot-cost.rules.ts'
 import type { Problem } from './problems.rules.ts'
 
 const ofVm = ({ id, name }: Pick<Vm, 'id' | 'name'>, topic: string) =>
@@ -27,4 +29,23 @@ export function deepChainProblems(volumes: readonly Volume[]): Problem[] {
     byVm.set(vm.id, { ...ofVm(vm, 'backing files'), severity: 'warning', title, message })
   }
   return [...byVm.values()]
+}
+
+/** One for each VM, which names its snapshots. */
+export function staleSnapshotProblems(stale: readonly StaleSnapshot[]): Problem[] {
+  const describe = ({ name, days, costBytes, isOverdue }: StaleSnapshot) =>
+    isOverdue
+      ? `"${name}" has expired, but cannot be deleted. Delete it yourself to see why.`
+      : `"${name}" is ${days} days old, and deleting it frees up to ${formatSize(costBytes)}.`
+  return [...Map.groupBy(stale, ({ vm }) => vm.id).values()].flatMap(own =>
+    own.slice(0, 1).map(
+      ({ vm }): Problem => ({
+        ...ofVm(vm, 'old snapshots'),
+        page: `/vms/${vm.id}?tab=snapshots`,
+        severity: 'warning',
+        title: `${vm.name} has ${own.length === 1 ? 'an old snapshot' : `${own.length} old snapshots`}`,
+        message: `${own.slice(0, 5).map(describe).join(' ')} To keep one without this alert, give it an expiry.`,
+      }),
+    ),
+  )
 }

@@ -1,6 +1,5 @@
 import { isIPv4 } from 'node:net'
 import { z } from 'zod'
-import { Timestamp } from '../../core/api/common.schema.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { type FollowOptions, openRecords } from '../../core/kinds/record-store.ts'
@@ -13,6 +12,7 @@ import { routerKind } from '../routers/router.kind.ts'
 import { vpnKind } from '../routers/vpn/vpn.kind.ts'
 import type { VmAdapter } from '../security/policy.rules.ts'
 import { ofType } from '../type.rules.ts'
+import { addressId, addressRecord } from './address.kind.ts'
 import { type AddressPlan, EMPTY_PLAN, withoutForeign } from './foreign.rules.ts'
 import type { OverlayPeer } from './overlay.driver.ts'
 import { type Assignment, withPorts } from './overlay.rules.ts'
@@ -20,19 +20,12 @@ import type { OverlayNetwork } from './ovn.render.ts'
 import { holderStore } from './virtual/holder.store.ts'
 import { withVirtualAddresses } from './virtual/virtual.rules.ts'
 
-/** The ids are `<network>-<number>`, with five digits, so that the records of a network are sorted. */
-const addressRecord = defineRecord({
-  key: 'settings/overlay-address-',
-  schema: z.strictObject({ format: z.literal(1), mac: z.string(), assignedAt: Timestamp }),
-  scope: { follows: 'networks' },
-})
 const hostRecord = defineRecord({
   key: 'settings/overlay-host-',
   schema: z.strictObject({ format: z.literal(1), publicKey: z.string() }),
   scope: 'cluster',
 })
 
-const addressId = (networkId: string, number: number) => `${networkId}-${String(number).padStart(5, '0')}`
 const ID_LENGTH = 36
 
 /** What overlay networks consist of, beside their own records. Changes by other hosts are never overwritten. */

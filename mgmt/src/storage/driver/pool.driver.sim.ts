@@ -104,9 +104,19 @@ export function createSimPool(options: SimPoolOptions): SimPool {
     counted.delete(pool.volumePath(volume.id))
   }
 
+  const layers = createLayerFiles({ ...options, ...pool }, simLayerTool(options.stepMs))
+
   return {
     ...pool,
-    layers: createLayerFiles({ ...options, ...pool }, simLayerTool(options.stepMs)),
+    layers: {
+      ...layers,
+      list: async () =>
+        (await layers.list()).map(layer => ({
+          ...layer,
+          allocatedBytes:
+            (layer.base ? undefined : counted.get(pool.volumePath(layer.volumeId))) ?? layer.allocatedBytes,
+        })),
+    },
     space,
     createVolume,
     deleteVolume,

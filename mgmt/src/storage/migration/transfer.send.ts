@@ -20,7 +20,7 @@ import {
   transferPath,
   type Wanted,
 } from './transfer.rules.ts'
-import { refuseLinkedClones } from './volume.move.ts'
+import { releaseForMove } from './volume.move.ts'
 
 interface Route {
   peers: StreamPort
@@ -85,7 +85,7 @@ export function transferSender(
     const { name, phase, config } = volume
     if (phase !== 'ready' || phaseOf(config) !== 'none')
       throw new ApiError('illegal_state', `"${name}" is not ready, or an earlier move has not finished. Try again.`)
-    await refuseLinkedClones(context, volume)
+    await releaseForMove(context, volume)
     const source = pools.driverOf(config.poolId)
     const peers = peersNow()
     if (peers === undefined) throw new ApiError('illegal_state', 'This host is not in a cluster.')

@@ -2,12 +2,12 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Provisioning } from '../../model/vms/provisioning.schema.ts'
 import { refuseDisputed } from '../disputed-files.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
-import { refOf, refuseUsed, type StorageContext } from '../storage.context.ts'
+import { refOf, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
 import { checkNewVolume, noSpace, notReady, usableBytesIn } from '../storage.rules.ts'
 import type { VolumeMove } from '../storage.schema.ts'
 import type { StoredVolume } from '../storage.store.ts'
-import { builtOn } from '../volumes/layer.rules.ts'
+import { refuseLinkedClones, releaseFiles } from '../volumes/linked-clones.ts'
 import type { MoveStatus, OtherPool, VolumeCopy, VolumeMovePort } from './move.port.ts'
 import { aborted, cleaned, committed, copying, finished, mirroring, phaseOf } from './move.rules.ts'
 
@@ -21,11 +21,12 @@ export async function commitMove({ core, pools, records }: StorageContext, id: s
   core.events.resource('volumes', id, 'updated')
 }
 
-export async function refuseLinkedClones({ pools, records }: StorageContext, { id, name, config }: StoredVolume) {
-  const clones = builtOn(await pools.driverOf(config.poolId).layers.list(), id)
-  const users = (await records.volumes.list()).filter(other => clones.includes(other.id))
-  const refs = users.map(other => refOf('volumes', other))
-  refuseUsed(name, refs, 'These linked clones depend on it, so it cannot be moved.')
+const HAS_CLONES = 'These linked clones depend on it, so it cannot be moved.'
+
+/** A move replaces all files of a volume, which linked clones and snapshots in the recycle bin may need. */
+export async function releaseForMove(context: StorageContext, volume: StoredVolume): Promise<void> {
+  if (!(await releaseFiles(context, volume))) await refuseLinkedClones(context, volume, HAS_CLONES)
+  await context.usage().forgetDeletedSnapshotsOf(volume.id)
 }
 
 /** Moves between pools that this host has. */
@@ -85,6 +86,7 @@ export function createVolumeMoves(context: StorageContext): Omit<VolumeMovePort,
     // Two pools may be the same directory of a server: the copy would overwrite what it reads.
     if ((await target.listVolumeIds()).includes(id))
       throw new ApiError('illegal_state', 'The target pool already has files of this volume. Choose another pool.')
+    await releaseForMove(context, await volumes.require(id))
     const record = await change(id, config => {
       if (phaseOf(config) !== 'none') throw new ApiError('illegal_state', 'An earlier move has not finished.')
       return copying(config, poolId)
@@ -100,7 +102,8 @@ export function createVolumeMoves(context: StorageContext): Omit<VolumeMovePort,
     async interrupted() {
       const found: MoveStatus[] = []
       for (const record of (await volumes.list()).filter(core.owns)) {
-        if (record.config.leftIn === undefined || core.tasks.holder(record.id) !== undefined) continue
+        if (record.config.leftIn === undefined || record.config.binId || core.tasks.holder(record.id) !== undefined)
+          continue
         const status = await statusOf(record)
         if (await canContinue(status)) found.push(status)
       }
@@ -114,7 +117,7 @@ export function createVolumeMoves(context: StorageContext): Omit<VolumeMovePort,
       if (config.poolId === to.poolId) throw new ApiError('illegal_state', `"${name}" is already in this pool.`)
       await refuseDisputed(context, record)
       await pools.usable(config.poolId)
-      await refuseLinkedClones(context, record)
+      await refuseLinkedClones(context, record, HAS_CLONES)
       await pools.takesNew(to.poolId)
       const [provisioning, current] = [provisioningIn(record, to), config.provisioning ?? 'thin']
       if (isOpen && provisioning !== current)

@@ -212,7 +212,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       .map(volume => refOf('volumes', volume))
 
   const refuseInUse = async ({ id, name }: StoredPool) => {
-    const users = [...(await contentsOf(id)), ...(await incomingVolumes(id))]
+    const users = [...(await contentsOf(id)), ...(await incomingVolumes(id))].filter(ref => !context.bin.holds(ref.id))
     refuseUsed(name, users, 'Delete them first, or move the volumes to another pool.')
   }
 
@@ -293,6 +293,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       return await core.tasks.start(spec, async task => {
         // Stored, because the next start may have to finish this, and the pool may be online again by then.
         const isAway = forget || (await pools.get(id)).state.status === 'offline'
+        await context.bin.purgePool(id, { waits: !isAway })
         const keepsData = isAway || !(await mayErase())
         const begin = ({ config }: StoredPool) => ({ phase: 'deleting', config: { ...config, keepsData } }) as const
         const removing = await records.pools.update(id, begin, undefined, ofAnyHost)

@@ -1,5 +1,6 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { type BinInPool, withBinAsFree } from '../bin/bin.space.ts'
 import { hasFiles, type OpenPool, type PoolDriver, type VolumeDriver } from '../storage.driver.ts'
 import type { StoredPool } from '../storage.store.ts'
 import type { PoolTypes } from '../types/pool.types.ts'
@@ -25,7 +26,11 @@ export interface PoolDrivers {
 const unavailable = (message: string) => new ApiError('unavailable', message)
 
 /** The open pools of this host. They follow the records, which another host may have changed. */
-export function createOpenPools(core: Pick<Core, 'log' | 'events' | 'workers'>, { openPool, poolTypes }: PoolDrivers) {
+export function createOpenPools(
+  core: Pick<Core, 'log' | 'events' | 'workers'>,
+  { openPool, poolTypes }: PoolDrivers,
+  binIn: (poolId: string) => BinInPool,
+) {
   const opened = new Map<string, Opened>()
   /** Why the other pools cannot be opened. */
   const refused = new Map<string, ApiError>()
@@ -34,13 +39,14 @@ export function createOpenPools(core: Pick<Core, 'log' | 'events' | 'workers'>, 
     if (pool.phase === 'creating') return unavailable('The pool is being created.')
     if (pool.phase === 'deleting') return unavailable('The pool is being removed.')
     const nameOf = () => (opened.get(pool.id)?.pool ?? pool).name
-    if (pool.config.source === undefined) return { pool, driver: namingPool(openPool(pool), nameOf) }
+    const wrap = <T extends object>(driver: T) => withBinAsFree(namingPool(driver, nameOf), binIn(pool.id))
+    if (pool.config.source === undefined) return { pool, driver: wrap(openPool(pool)) }
     const source = PoolSource.safeParse(pool.config.source).data
     const type = source && poolTypes[source.type]
     if (source === undefined || type === undefined)
       return unavailable('This version of LimiQuantix does not support this type of pool. Reinstall the newer version.')
     const connection = connectPool(core, pool, type, source)
-    return { pool, driver: namingPool(connection.driver, nameOf), connection }
+    return { pool, driver: wrap(connection.driver), connection }
   }
 
   const close = async (id: string) => {

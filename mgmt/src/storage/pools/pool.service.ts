@@ -5,6 +5,7 @@ import { followKind } from '../../core/kinds/kind-reader.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
 import { succeeds } from '../../core/lib/succeeds.ts'
 import { withFreeName } from '../../core/store/own.ts'
+import { bytesIn } from '../bin/bin.rules.ts'
 import { ConnectingError } from '../driver/pool.availability.ts'
 import { saysLocked } from '../encryption/encryption.rules.ts'
 import { keysOf } from '../encryption/pool-keys.ts'
@@ -69,7 +70,7 @@ const NEW_MS = 120_000
 
 /**
  * `recover` synchronises the records with the files of a pool, once, before the pool is changed. `isOpen` tells whether
- * a VM of this host has a volume open.
+ * a VM of this host has a volume open. `makeRoom` purges the recycle bin.
  */
 export function createPoolService(
   core: Core,
@@ -77,8 +78,12 @@ export function createPoolService(
   drivers: PoolDrivers,
   recover: (pool: StoredPool) => Promise<void>,
   isOpen: (volumeId: string) => boolean,
+  makeRoom: (poolId: string, bytes: number) => Promise<boolean>,
 ): PoolService {
-  const opened = createOpenPools(core, drivers)
+  const opened = createOpenPools(core, drivers, poolId => ({
+    bytes: () => bytesIn(records.bin.all(), poolId),
+    makeRoom: bytes => makeRoom(poolId, bytes),
+  }))
   let local: string | undefined
 
   const localId = () => {
@@ -96,10 +101,11 @@ export function createPoolService(
     if (phase !== 'ready') return { ...offline, problem: null, alert: 'none' }
     try {
       const space = await need(id).driver.space()
-      const { capacityBytes, availableBytes, growthFailed, headerProblem, mirrors } = space
+      const { capacityBytes, availableBytes, binBytes, growthFailed, headerProblem, mirrors } = space
       const usedBytes = capacityBytes - availableBytes
       const problems = {
         ...poolProblem(space),
+        ...(binBytes && { recycleBinBytes: binBytes }),
         ...(growthFailed && { growthProblem: CANNOT_GROW }),
         ...(headerProblem && { headerProblem }),
       }
@@ -129,7 +135,7 @@ export function createPoolService(
   const provisioned = async () => {
     const sizes = new Map<string, number>()
     for (const { config } of await records.volumes.list())
-      sizes.set(config.poolId, (sizes.get(config.poolId) ?? 0) + config.sizeBytes)
+      if (config.binId === undefined) sizes.set(config.poolId, (sizes.get(config.poolId) ?? 0) + config.sizeBytes)
     return sizes
   }
 

@@ -85,7 +85,7 @@ export interface LayerPort {
   ensureWritable(volumeId: string): Promise<boolean>
   /** Frees the unused space of a snapshot's file in a pool that allocates files in full. Nothing may be writing to it. */
   shrink(volumeId: string, file: DiskFile): Promise<void>
-  /** Other volumes that are based on files of this one. */
+  /** Other volumes that are based on files of this one, except those in the recycle bin. */
   clonesOf(volumeId: string): Promise<string[]>
   /** Called before a running VM merges `upper` into `lower`: reserves space for it there. */
   fit(volumeId: string, upper: DiskFile, lower: DiskFile): Promise<void>

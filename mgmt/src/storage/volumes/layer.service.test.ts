@@ -50,7 +50,12 @@ it.each([
   const layers = { extendIfFull: async (each: unknown) => void extended.push(each) }
   const driver = { layers, space: async () => space, currentFile: () => file }
   const pools = { usable: async () => {}, driverOf: () => driver }
-  const service = createLayerService({ core, records, pools } as unknown as StorageContext)
+  const service = createLayerService({
+    core,
+    records,
+    pools,
+    bin: { makeRoom: async () => false },
+  } as unknown as StorageContext)
   const config = { poolId: core.hostId, sizeBytes: 1, description: '' }
   const { id } = await records.volumes.create({ name: 'data', config, phase: 'ready', hostId: core.hostId })
   expect([await service.ensureWritable(id), extended]).toEqual([canWrite, canWrite ? [file] : []])

@@ -9,9 +9,9 @@ import { aboveReserve } from '../pools/pool.reserve.ts'
 import { localVolume, type StorageContext } from '../storage.context.ts'
 import { hasFiles, type VolumeDriver } from '../storage.driver.ts'
 import type { DiskFile } from '../storage.port.ts'
-import { checkNewVolume, reserveReached, usableBytesIn } from '../storage.rules.ts'
+import { checkNewVolume, reserveReached, usableBytesIn, withoutBin } from '../storage.rules.ts'
 import type { LayerPort } from './layer.port.ts'
-import { builtOn } from './layer.rules.ts'
+import { clonesOf, releaseFiles } from './linked-clones.ts'
 import { undoVolume } from './volume.undo.ts'
 
 /** With less, a guest that writes would pause again at once. */
@@ -45,7 +45,7 @@ export function createLayerService(context: StorageContext): LayerPort {
     const { record, driver, layers } = await hold(volumeId)
     const file = await layers.behind(driver.currentFile(record))
     await driver.connect?.(file)
-    if (builtOn(await layers.list(), volumeId).length > 0)
+    if (!(await releaseFiles(context, record)))
       throw new ApiError('in_use', `Linked clones depend on "${record.name}". Delete them first.`)
     const space = await driver.space()
     if (space.isThick || mayUseReserve) return await write(driver, file, signal)
@@ -176,8 +176,9 @@ export function createLayerService(context: StorageContext): LayerPort {
     },
     async ensureWritable(volumeId) {
       const { record, driver, layers } = await open(volumeId)
-      const { availableBytes, isThick = false } = await driver.space()
-      if (!isThick && availableBytes < ENOUGH_BYTES) return false
+      const { availableBytes, isThick = false } = withoutBin(await driver.space())
+      const lack = isThick ? 0 : ENOUGH_BYTES - availableBytes
+      if (lack > 0 && !(await context.bin.makeRoom(record.config.poolId, lack))) return false
       // The device on the target host would keep its size.
       if (isThick && core.tasks.holder(volumeId)?.kind === 'vm.migrate') return false
       await layers.extendIfFull?.(driver.currentFile(record))
@@ -188,7 +189,7 @@ export function createLayerService(context: StorageContext): LayerPort {
       if (layers.shrink === undefined || file.path === driver.currentFile(record).path) return
       await layers.shrink(file)
     },
-    clonesOf: async volumeId => builtOn(await (await open(volumeId)).layers.list(), volumeId),
+    clonesOf: async volumeId => await clonesOf(context, (await open(volumeId)).record),
     fit: async (volumeId, upper, lower) => await (await hold(volumeId)).layers.fit(upper, lower),
     async merge(volumeId, upper, lower, { progress, signal }) {
       await (await hold(volumeId)).layers.merge(upper, lower, progress, signal)

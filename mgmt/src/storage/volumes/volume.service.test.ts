@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
 import { OutcomeUnknownError } from '../../core/store/store.ts'
+import { disableBin } from '../../testing/bin.ts'
 import { testStorage, tinyIso } from '../../testing/storage.ts'
 
 const MIB = 1024 * 1024
@@ -113,6 +114,7 @@ describe('volumes', () => {
 
   it('are not deleted while a VM uses them', async () => {
     await using t = await testStorage()
+    await disableBin(t.storage)
     const { task, volumeId: id } = await t.storage.volumes.create(create('data'), who)
     await t.core.tasks.wait(task.id)
     const { revision } = await t.storage.volumes.get(id)

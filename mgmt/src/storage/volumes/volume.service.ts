@@ -19,6 +19,7 @@ import { checkGrow, checkNewVolume, missingFile, notReady } from '../storage.rul
 import type { Volume, VolumeCreate, VolumeUpdate } from '../storage.schema.ts'
 import type { StoredImage, StoredVolume } from '../storage.store.ts'
 import { basesOf, builtOn } from './layer.rules.ts'
+import { refuseLinkedClones, releaseFiles } from './linked-clones.ts'
 import { type SeenVolume, volumeCache } from './volume.cache.ts'
 import { undoVolume } from './volume.undo.ts'
 
@@ -43,6 +44,8 @@ export interface VolumeService
   ): Promise<{ task: Task; volumeId: string }>
   update(id: string, change: VolumeUpdate, revision: number): Promise<StoredVolume>
   remove(id: string, revision: number, requestor: Requestor): Promise<Task>
+  /** Like `deleteVolume`, also for one in the recycle bin. */
+  erase(id: string): Promise<void>
 }
 
 const shownConfigs = new WeakMap<StoredVolume, Volume['config']>()
@@ -75,7 +78,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     info === undefined || isAttached(id) ? info : { ...info, cloneIds: builtOn(await layersIn(config.poolId), id) }
   const holderOf = (id: string): ResourceRef[] => {
     const [vm, volume] = [context.usage().usersOfVolume(id)[0], volumes.find(id)]
-    return vm ? [vm] : volume ? [refOf('volumes', volume)] : []
+    return vm ? [vm] : volume && !volume.config.binId ? [refOf('volumes', volume)] : []
   }
 
   const view = async (record: StoredVolume): Promise<Volume> => {
@@ -194,13 +197,13 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     }
   }
 
-  const deleteNow = async (id: string) => {
+  const erase = async (id: string) => {
     const record = await volumes.get(id)
     if (record === undefined) return
     await pools.usable(record.config.poolId)
     // The caller has checked this, but it is checked again: other disks would be lost with these files.
     const layers = await driverOf(record).layers.list()
-    if (builtOn(layers, id).length > 0)
+    if (builtOn(layers, id).length > 0 && !(await releaseFiles(context, record)))
       throw new ApiError('in_use', `Linked clones depend on "${record.name}". Delete them first.`)
     await forget(await volumes.update(id, { phase: 'deleting' }))
     for (const baseId of basesOf(layers, id)) changed(baseId, 'updated')
@@ -208,10 +211,11 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
 
   return {
     view,
+    erase,
     get: id => volumes.require(id),
 
     async list({ poolId, attached }) {
-      const all = (await volumes.list()).filter(core.owns)
+      const all = (await volumes.list()).filter(record => core.owns(record) && record.config.binId === undefined)
       return all.filter(
         record =>
           (poolId === undefined || record.config.poolId === poolId) &&
@@ -323,13 +327,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       refuseUsed(existing.name, context.usage().usersOfVolume(id), 'Detach it first.')
       refuseUsed(existing.name, context.usage().snapshotsOfVolume(id), 'Delete the snapshots that contain it first.')
       await pools.usable(existing.config.poolId)
-      const clones = builtOn(await driverOf(existing).layers.list(), id)
-      const records = (await volumes.list()).filter(other => clones.includes(other.id))
-      refuseUsed(
-        existing.name,
-        records.map(record => refOf('volumes', record)),
-        'These linked clones depend on it. Delete them first.',
-      )
+      await refuseLinkedClones(context, existing, 'These linked clones depend on it. Delete them first.')
       if (existing.revision !== revision) throw changedMeanwhile()
       return await core.tasks.start(
         { kind: 'volume.delete', title: `Delete volume ${existing.name}`, targets: [ref], requestor: requestor.name },
@@ -340,7 +338,8 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
             task.log('Its files are kept: the former cluster of this host may use them')
           else if (!(await context.claims.mayDelete(existing.config.poolId, id)))
             task.log('Its files are kept: by its pool, another host holds it')
-          await deleteNow(id)
+          else if (await context.bin.keepVolume(await volumes.require(id), requestor, task.log)) return
+          await erase(id)
         },
       )
     },
@@ -365,7 +364,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
 
     describeVolume(id) {
       const record = volumes.find(id)
-      return record && shownConfig(record)
+      return record && !record.config.binId ? shownConfig(record) : undefined
     },
 
     async isAnyEncrypted(disks) {
@@ -382,7 +381,9 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       await volumes.update(id, ({ config: { limits: _, ...config } }) => ({ config: { ...config, limits } }))
     },
 
-    deleteVolume: deleteNow,
+    async deleteVolume(id) {
+      if ((await volumes.get(id))?.config.binId === undefined) await erase(id)
+    },
 
     async volumesOwnedBy(ownerId) {
       return (await volumes.list()).filter(record => record.owner?.id === ownerId).map(record => record.id)

@@ -2,20 +2,25 @@ import { glob } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { chainOf } from '../../storage/driver/volume.files.ts'
 import { volumeKind } from '../../storage/storage.kind.ts'
 import { isInProgress } from '../../vms/migration/migration.rules.ts'
 import { rebootJournal } from '../../vms/power/vm.reboot.ts'
 import { snapshotKind } from '../../vms/snapshots/snapshot.kind.ts'
 import { BY } from '../vms.ts'
+import { emptyBin } from './bin.ts'
 import type { WalkCluster } from './cluster.ts'
 import { WalkVm } from './vm.ts'
 
-/** No note, hold, stray definition or unowned file is left. */
-export async function expectTidy({ hosts, store, root }: WalkCluster): Promise<void> {
+/** No note, hold, stray definition or unowned file is left, once the recycle bin is empty. */
+export async function expectTidy(cluster: WalkCluster): Promise<void> {
+  const { hosts, store, root } = cluster
+  await emptyBin(cluster)
+  const vmIds = await readKind(store, vmKind).ids()
   const snapshots = await readKind(store, snapshotKind).list()
   expect(
-    snapshots.filter(each => isInProgress(each) || each.config.forClones),
+    snapshots.filter(each => isInProgress(each) || each.config.forClones || !vmIds.includes(each.config.vmId)),
     'unfinished snapshots',
   ).toEqual([])
   const tops = snapshots.flatMap(({ config }) => config.disks.map(({ file }) => file))

@@ -7,6 +7,7 @@ import { VmClone } from '../../model/vms/vm.schema.ts'
 import type { BackupRef } from '../../vms/backup/backup.port.ts'
 import { VmImport } from '../../vms/import/import.schema.ts'
 import { BY, wanted } from '../vms.ts'
+import { purgeNewest, undoNewest } from './bin.ts'
 import { SOON } from './cluster.ts'
 import type { Content, WalkVm } from './vm.ts'
 
@@ -19,7 +20,7 @@ export interface Operation<Prepared = unknown> {
   /** Comes before the last write of the guest, and is not interrupted. */
   prepare?(vm: WalkVm): Promise<Prepared>
   /** Comes after that write, and is not interrupted either. */
-  begin?(vm: WalkVm): Promise<unknown>
+  begin?(vm: WalkVm, prepared: Prepared): Promise<unknown>
   run(vm: WalkVm, prepared: Prepared): Promise<unknown>
   /** What the VM contains afterwards, if that changes; undefined when it is deleted. */
   after?(vm: WalkVm, prepared: Prepared): Content | undefined
@@ -30,6 +31,9 @@ const prepared = <P>(operation: Operation<P>): Operation => operation
 const secondDisk = ({ shown }: WalkVm) => shown.config.disks[1] ?? expect.fail('it has one disk')
 const reverted = (vm: WalkVm) => vm.snapshots.get('base')
 const withBlankDisk = ({ content }: WalkVm) => ({ ...content, disks: [...content.disks, 0] })
+const withoutSecondDisk = ({ content }: WalkVm) => ({ ...content, disks: content.disks.toSpliced(1, 1) })
+const deleteDisk = (vm: WalkVm) => vm.done(vm.service.removeDisk(vm.id, secondDisk(vm).id, true, BY))
+const remove = (vm: WalkVm) => vm.done(vm.service.remove(vm.id, true, BY))
 const takeAnother = (vm: WalkVm, how = {}) => vm.take(`state ${vm.content.variables}`, how)
 const clone = (vm: WalkVm, how: object) =>
   vm.done(vm.service.clone(vm.id, VmClone.parse({ name: 'clone', ...how }), BY))
@@ -134,7 +138,7 @@ export const OPERATIONS = {
   'remove a disk': {
     kinds: ['vm.remove-disk'],
     run: vm => vm.done(vm.service.removeDisk(vm.id, secondDisk(vm).id, false, BY)),
-    after: ({ content }) => ({ ...content, disks: content.disks.toSpliced(1, 1) }),
+    after: withoutSecondDisk,
   },
   'prepare for VirtIO': {
     kinds: ['vm.prepare-virtio'],
@@ -231,9 +235,48 @@ export const OPERATIONS = {
   delete: {
     kinds: ['vm.delete'],
     power: 'off',
-    run: vm => vm.done(vm.service.remove(vm.id, true, BY)),
+    // The round undoes it afterwards.
+    run: remove,
+  },
+  'undo a deletion': {
+    kinds: ['deleted-item.restore'],
+    power: 'off',
+    begin: remove,
+    run: vm => undoNewest(vm.cluster),
+  },
+  purge: {
+    kinds: ['deleted-item.purge'],
+    power: 'off',
+    begin: remove,
+    run: vm => purgeNewest(vm.cluster),
     after: () => undefined,
   },
+  'delete a disk': {
+    kinds: ['vm.remove-disk'],
+    prepare: deleteSnapshots,
+    run: deleteDisk,
+    after: withoutSecondDisk,
+  },
+  'undo the deletion of a disk': {
+    kinds: ['deleted-item.restore'],
+    prepare: deleteSnapshots,
+    async begin(vm) {
+      await deleteDisk(vm)
+      vm.content = withoutSecondDisk(vm)
+    },
+    run: vm => undoNewest(vm.cluster),
+  },
+  'undo a restore in place': prepared({
+    kinds: ['deleted-item.restore'],
+    power: 'off',
+    prepare: vm => deleteSnapshots(vm).then(() => backUp(vm)),
+    async begin(vm, { backup }) {
+      await restore(vm, backup, { replaceVmId: vm.id })
+      vm.content = await vm.read()
+      await vm.replicated()
+    },
+    run: vm => undoNewest(vm.cluster),
+  }),
 } satisfies Record<string, Operation>
 
 export type OperationName = keyof typeof OPERATIONS

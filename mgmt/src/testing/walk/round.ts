@@ -1,8 +1,11 @@
 import { expect } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import { together } from '../../core/lib/together.ts'
+import { vmKind } from '../../model/vms/vm.kind.ts'
 import { randomFrom } from '../simulation/random.ts'
 import { BY } from '../vms.ts'
+import { entriesOf, undoNewest } from './bin.ts'
 import { deleteVm, expectSnapshots, expectTidy, othersOf } from './checks.ts'
 import { WalkCluster } from './cluster.ts'
 import type { WalkHost } from './host.ts'
@@ -64,8 +67,13 @@ async function interrupt(
 }
 
 /** Runs an operation until it is interrupted. Adds the names of the steps that it reaches to `steps`. */
-async function runUntil(vm: WalkVm, { step, interruption }: Round, steps: string[], run: () => Promise<unknown>) {
-  const { host } = vm
+async function runUntil(
+  vm: WalkVm,
+  host: WalkHost,
+  { step, interruption }: Round,
+  steps: string[],
+  run: () => Promise<unknown>,
+) {
   const reached = Promise.withResolvers<void>()
   const met = Promise.withResolvers<void>()
   host.beforeStep = async name => {
@@ -98,8 +106,15 @@ async function prepare(vm: WalkVm, operation: Operation) {
   if (operation.power === 'off') await vm.setPower('off')
   await vm.replicated()
   const after = operation.after ? operation.after(vm, prepared) : vm.content
-  await operation.begin?.(vm)
-  return { after, snapshots: new Map(vm.snapshots), run: () => operation.run(vm, prepared) }
+  const { host, shown } = vm
+  await operation.begin?.(vm, prepared)
+  // A VM in the recycle bin has neither.
+  return {
+    ...(vm.owner ? { host: vm.host, shown: vm.shown } : { host, shown }),
+    after,
+    snapshots: new Map(vm.snapshots),
+    run: () => operation.run(vm, prepared),
+  }
 }
 
 async function play(cluster: WalkCluster, round: Round, steps: string[]) {
@@ -116,9 +131,9 @@ async function play(cluster: WalkCluster, round: Round, steps: string[]) {
 
   const { interruption } = round
   const operation: Operation = OPERATIONS[round.operation]
-  const { run, after, snapshots } = await prepare(vm, operation)
-  const { host, content: before, shown } = vm
-  await runUntil(vm, round, steps, async () => {
+  const { host, shown, run, after, snapshots } = await prepare(vm, operation)
+  const before = vm.content
+  await runUntil(vm, host, round, steps, async () => {
     await run()
     if (host.isUp) expect(cluster.tasks().map(({ kind }) => kind)).toEqual(expect.arrayContaining([...operation.kinds]))
   })
@@ -133,7 +148,15 @@ async function play(cluster: WalkCluster, round: Round, steps: string[]) {
     for (const each of cluster.hosts) if (!each.isUp) await each.boot()
     await cluster.settle()
   }
+  const undoDeletion = async () => {
+    const isDeleted = !(await readKind(cluster.store, vmKind).has(vm.id))
+    if (isDeleted && entriesOf(cluster).some(({ phase }) => phase === 'ready')) await undoNewest(cluster)
+  }
+  // After a failover, the other host stands in.
+  if (cluster.hosts.some(({ isUp }) => isUp)) await undoDeletion()
   await (vm.owner ? cluster.settle() : bootAll())
+  await undoDeletion()
+  await cluster.settle()
   for (const id of promised) expect(new WalkVm(cluster, id).shown.state.power, 'a VM in the lease').toBe('running')
 
   if (vm.owner === undefined) {

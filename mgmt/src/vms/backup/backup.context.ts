@@ -10,7 +10,17 @@ export interface BackupContext
   extends PowerContext,
     Pick<
       VmContext,
-      'own' | 'view' | 'powerOf' | 'virtualisation' | 'presets' | 'hooks' | 'forget' | 'hasAgent' | 'edit' | 'follow'
+      | 'own'
+      | 'view'
+      | 'powerOf'
+      | 'virtualisation'
+      | 'presets'
+      | 'hooks'
+      | 'forget'
+      | 'hasAgent'
+      | 'edit'
+      | 'follow'
+      | 'belongings'
     > {
   readonly networks: Pick<NetworkPort, 'attachment'>
   readonly guests: Pick<GuestService, 'freeze' | 'thaw'>

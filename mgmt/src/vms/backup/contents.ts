@@ -78,6 +78,11 @@ export async function manifestOf(
   return manifest
 }
 
+/** For a VM whose volumes stay where they are. It reads no pool. `excludedDisks` has the names of the volumes. */
+export async function manifestWithVolumesOf(context: BackupContext, vm: StoredVm): Promise<Manifest> {
+  return { ...(await manifestOf(context, vm, [])), config: { ...vm.config, disks: remainingDisks(vm.config) } }
+}
+
 export async function filesToBackUp(
   context: BackupContext,
   vm: StoredVm,

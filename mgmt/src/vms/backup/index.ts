@@ -21,8 +21,9 @@ import { readContents } from './contents.ts'
 import { planAsNew } from './restore/as-new.ts'
 import { startBootTest } from './restore/boot-test.ts'
 import { exportedVms, startExport, stopExport } from './restore/exports.ts'
-import { finishReplacement, planInPlace, replacementJournal } from './restore/in-place.ts'
+import { planInPlace } from './restore/in-place.ts'
 import { continueRestore, linksOf } from './restore/instant.ts'
+import { finishReplacement, replacementJournal } from './restore/replacement.ts'
 import { networkFor } from './restore/settings.ts'
 
 export interface VmBackups extends VmBackupPort {

@@ -81,7 +81,7 @@ async function leftBehindBy(store: Store, vm: Vm): Promise<string[]> {
     vm.config.minMemoryMiB && 'minimum memory',
     vm.config.nics.some(nic => nic.allowMacSpoofing) && 'MAC spoofing',
   ]
-  return [...new Set([...titles, ...settings.filter(each => typeof each === 'string')])]
+  return [...new Set([...titles, ...settings.flatMap(each => (each ? String(each) : []))])]
     .slice(0, MAX_LEFT_BEHIND)
     .map(title => title.slice(0, MAX_ORIGIN_TEXT))
 }

@@ -14,7 +14,7 @@ async function pending(t: Awaited<ReturnType<typeof testVms>>, deleteVolume: boo
 }
 
 test('a disk that the guest keeps in use is shown as pending and keeps its volume until the guest restarts', async () => {
-  await using t = await testVms()
+  await using t = await testVms({ withoutBin: true })
   const { id, first, second, disks } = await pending(t, true)
   expect(disks()).toEqual([first, { ...second, removal: 'delete-volume' }])
   expect(t.service.get(id).vm.state).toMatchObject({ restartRequired: true, problem: null })
@@ -37,7 +37,7 @@ test('switching it off releases the disk, and the volume is kept if requested', 
 })
 
 test('a disk that the guest releases while the service is down is noticed when it is back', async () => {
-  await using t = await testVms()
+  await using t = await testVms({ withoutBin: true })
   const { id, first, disks } = await pending(t, true)
   await t.service.close()
   await t.driver.act(id, 'reset')

@@ -1,4 +1,7 @@
+import type { Requestor } from '../../core/api/ports.ts'
 import type { Level } from '../../core/level/level.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { BinChange } from '../../storage/bin/bin.port.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import type { WindowsSetups } from '../customisation/windows/setup.store.ts'
 import type { Layouts } from '../layout/layouts.ts'
@@ -34,6 +37,12 @@ export interface StepTools {
   checks: Pick<Checks, 'volume'>
   layouts: Pick<Layouts, 'save' | 'forget'>
   windowsSetups: WindowsSetups
+  /** Prepares the commit that moves a VM with these volumes into the recycle bin. Undefined when its deletion is final. */
+  keepingVm(
+    vm: StoredVm,
+    deletion: { volumeIds: readonly string[]; by: Requestor },
+    log: TaskContext['log'],
+  ): Promise<BinChange | undefined>
   /** Deletes what other parts keep about a VM, such as its snapshots. */
   deleteDependents(vm: StoredVm): Promise<void>
   /** Throws `in_use` when a snapshot contains the volume. */

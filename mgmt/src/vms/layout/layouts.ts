@@ -10,7 +10,7 @@ import type { VmObserver } from '../vm.observer.ts'
 import type { VmRecords } from '../vm.store.ts'
 import { Layout } from './layout.schema.ts'
 
-const layoutRecord = defineRecord({ key: 'settings/layout-of-vm-', schema: Layout, scope: { follows: 'vms' } })
+export const layoutRecord = defineRecord({ key: 'settings/layout-of-vm-', schema: Layout, scope: { follows: 'vms' } })
 
 /**
  * The layouts of VMs, for the host that has to define one from its record: after a failover or a cold migration, or

@@ -82,13 +82,15 @@ describe('a revert', () => {
     expect(await admin.outcome('POST', '/vms/app/snapshots/s/actions/revert', both)).toMatch(/^400 /)
   })
 
-  test('is refused when the quota allows no further snapshot, until the state is discarded', async () => {
+  test('saves the current state beyond the quota, unless that is to be kept under a name', async () => {
     const acme = await t.customer('acme', {}, { snapshots: 1 })
     await vm('shop', {}, acme)
     await acme.run('/vms/shop/snapshots', { name: 's' })
     const path = '/vms/shop/snapshots/s/actions/revert'
-    expect(await acme.outcome('POST', path, {})).toMatch(/cannot be saved, so nothing is reverted.*discard/)
-    await acme.run(path, { discardCurrentState: true })
-    expect(await namesOf('/vms/shop/snapshots', acme)).toEqual(['s'])
+    expect(await acme.outcome('POST', path, { saveAs: 'mine' })).toMatch(
+      /cannot be saved, so nothing is reverted.*discard/,
+    )
+    await acme.run(path, {})
+    expect(await namesOf('/vms/shop/snapshots', acme)).toEqual(['s', 'Before reverting to s'])
   })
 })

@@ -260,18 +260,19 @@ export async function checkDelete(context: Context, record: StoredVm, deleteVolu
 
 /**
  * Deletes a VM that is off, with the volumes that were created for it unless they are to be kept. When its creation
- * failed, those are always deleted.
+ * failed, those are always deleted. `isFinal` is for what the service deletes on its own: that skips the recycle bin.
  */
 export async function deleteVm(
   context: Context,
   record: StoredVm,
   deleteVolumes: boolean,
   by: Requestor,
+  { isFinal = false } = {},
 ): Promise<Task> {
   await checkDelete(context, record, deleteVolumes)
   const run = async (task: TaskContext) => {
     if (record.phase === 'creating') return await undoCreate(context, record.id, task)
-    await runSteps(context.tools, record.id, planDelete(record.config, deleteVolumes), task)
+    await runSteps(context.tools, record.id, planDelete(record.config, deleteVolumes, isFinal ? undefined : by), task)
     context.forget(record.id)
   }
   const title = `Delete virtual machine ${record.name}`

@@ -1,4 +1,5 @@
 import type { z } from 'zod'
+import type { Requestor } from '../../core/api/ports.ts'
 import type { DiskLimits } from '../../model/hardware/hardware.schema.ts'
 import type { DiskRemoval, NewDisk } from '../../model/vms/device-config.schema.ts'
 import type { Provisioning } from '../../model/vms/provisioning.schema.ts'
@@ -49,7 +50,7 @@ export type Step =
   | { kind: 'copyVariables'; snapshotId: string }
   | { kind: 'setReady' }
   | { kind: 'start' }
-  | { kind: 'markDeleting'; keptIds: string[] }
+  | { kind: 'markDeleting'; keptIds: string[]; binnedBy?: Requestor }
   | { kind: 'undefine' }
   | { kind: 'deleteSnapshots' }
   | { kind: 'deleteVolumes'; volumeIds: string[] }
@@ -111,12 +112,17 @@ export function planClone(
 
 /**
  * Deleting: the mark comes first, so that an interrupted deletion is completed at the next start and never half undone.
- * The same commit removes kept volumes from the config. One that was only attached is always kept.
+ * The same commit removes kept volumes from the config. One that was only attached is always kept. With `binnedBy`, it
+ * also moves the VM into the recycle bin, so that the later steps find neither snapshots nor volumes.
  */
-export function planDelete(config: VmConfig, deleteVolumes: boolean): Step[] {
+export function planDelete(config: VmConfig, deleteVolumes: boolean, binnedBy?: Requestor): Step[] {
   const deleted = deleteVolumes ? ownDisks(config.disks) : []
   const keptIds = config.disks.filter(disk => !deleted.includes(disk)).map(disk => disk.volumeId)
-  return [{ kind: 'finishRemovals' }, { kind: 'markDeleting', keptIds }, ...planFinishDelete({ disks: deleted })]
+  return [
+    { kind: 'finishRemovals' },
+    { kind: 'markDeleting', keptIds, ...(binnedBy && { binnedBy }) },
+    ...planFinishDelete({ disks: deleted }),
+  ]
 }
 
 /** The rest of a deletion that was marked; all steps are idempotent. */

@@ -30,6 +30,7 @@ describe('one volume', () => {
     const deletion = Promise.withResolvers<void>()
     const isDeleting = Promise.withResolvers<void>()
     await using t = await testVms({
+      withoutBin: true,
       wrapStorage: storage => ({
         ...storage,
         async deleteVolume(id) {
@@ -89,6 +90,7 @@ describe('a volume that could not be added to a running VM', () => {
 
 test('a VM whose disk could not be deleted starts with it', async () => {
   await using t = await testVms({
+    withoutBin: true,
     wrapStorage: storage => ({
       ...storage,
       async deleteVolume() {
@@ -108,6 +110,7 @@ test('a VM whose disk could not be deleted starts with it', async () => {
 test('a VM that was started by another tool and cannot be stopped keeps its definition and its disks', async () => {
   const outside: { simulate?: SimControls } = {}
   await using t = await testVms({
+    withoutBin: true,
     wrapDriver: driver => ({
       ...driver,
       async act(id, action) {

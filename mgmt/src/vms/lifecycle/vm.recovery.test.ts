@@ -109,7 +109,7 @@ describe('a service that is killed while it deletes', () => {
     ['the volume, after it is gone', { wrapStorage: storage => afterCall(storage, 'deleteVolume', 1, never) }],
   ]
   test.each(faults)('at %s: the next one completes it', async (_, options) => {
-    await using t = await testVms(options)
+    await using t = await testVms({ ...options, withoutBin: true })
     const id = await t.make()
     await t.service.remove(id, true, BY)
     await expect.poll(() => hanging.length).toBe(1)

@@ -40,6 +40,7 @@ function executors({
   layouts,
   windowsSetups,
   startNew,
+  keepingVm,
 }: StepTools): {
   [K in Step['kind']]: Do<K>
 } {
@@ -179,7 +180,7 @@ function executors({
       }
       return undefined
     },
-    async markDeleting({ keptIds }, vm, task) {
+    async markDeleting({ keptIds, binnedBy: by }, vm, task) {
       await noteFiles(vm)
       const { kept = [], disks = [] } = Object.groupBy(vm.config.disks, disk =>
         keptIds.includes(disk.volumeId) ? 'kept' : 'disks',
@@ -192,7 +193,11 @@ function executors({
         )
         task.log(`Keeping the volume ${name}`)
       }
-      await records.update(vm.id, { config: { ...vm.config, disks }, phase: 'deleting' })
+      const volumeIds = disks.map(({ volumeId }) => volumeId)
+      const entry = by && (await keepingVm(vm, { volumeIds, by }, task.log))
+      const marked = { config: { ...vm.config, disks }, phase: 'deleting' } as const
+      await records.update(vm.id, marked, undefined, entry && { together: entry.step })
+      await entry?.committed()
       return undefined
     },
     async undefine(_, vm) {

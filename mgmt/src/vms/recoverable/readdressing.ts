@@ -1,5 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
+import { parseStored } from '../../core/lib/parse-stored.ts'
 import type { BackupContext } from '../backup/backup.context.ts'
 import { type Arrived, arrivedRecord } from '../backup/origin.kind.ts'
 import { updateNic } from '../devices/vm.devices.ts'
@@ -57,6 +58,13 @@ export function createReaddressing(context: BackupContext) {
     else if (await records.has(id)) await records.delete(id)
   }
   context.hooks.deletion.push(id => set(id, undefined))
+  context.belongings.set('failover', {
+    save: async id => (await records.get(id))?.value,
+    restoring: async (id, saved) => ({
+      steps: [records.putting(id, parseStored(arrivedRecord.schema, saved))],
+      notes: [],
+    }),
+  })
 
   /** The VMs that have been looked at since they started, so that other events do not repeat a failed command. */
   const seen = new Set<string>()

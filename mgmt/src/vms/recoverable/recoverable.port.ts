@@ -17,6 +17,7 @@ import type { VmLocks } from '../context/vm.locks.ts'
 import type { PlannedVm } from '../power/start.rules.ts'
 import type { Caller } from '../restrictions/restrictions.ts'
 import type { TestVm } from '../test-vms/test-vm.ts'
+import type { Belonging } from '../vm.port.ts'
 import type { START_LOCKS } from '../vm.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 
@@ -43,6 +44,8 @@ export interface RecoverableVmPort {
   /** Calls `listener` for each VM of this host now, and whenever the hypervisor reports a change. */
   follow(listener: (id: string) => unknown): void
   onDeletion(cleanUp: (id: string) => Promise<void>): void
+  /** Has what `onDeletion` deletes come back with a VM from the recycle bin. `name` is stored. */
+  keepInBin(name: string, belonging: Belonging): void
   /** Waits for the hypervisor. */
   whenKnown(): Promise<unknown>
   /** Resolves when the temporary VMs and exports that a crash has left are gone. Throws without the hypervisor. */

@@ -31,7 +31,7 @@ const controlOf = (context: BackupContext): VmControl => ({
   },
   hasStartLock: id => startLockOf(context.core, id) !== undefined,
   refuseOriginal: vm => refuseOriginal(context, vm, ownDisks(vm.config.disks)),
-  remove: (id, by) => deleteVm(context, context.require(id), true, by),
+  remove: (id, by) => deleteVm(context, context.require(id), true, by, { isFinal: true }),
   async removeKeepingVolumes({ id, config }, task) {
     await runSteps(context.tools, id, planDelete(config, false), task)
     context.forget(id)
@@ -57,6 +57,7 @@ export function createRecoverableVms(
     readPower: async id => (await observer.refresh(id))?.power,
     follow: context.follow,
     onDeletion: cleanUp => void context.hooks.deletion.push(cleanUp),
+    keepInBin: (name, belonging) => void context.belongings.set(name, belonging),
     whenKnown: () => observer.whenKnown(),
     whenRecovered: context.whenRecovered,
     control: controlOf(context),

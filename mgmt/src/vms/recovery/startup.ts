@@ -100,6 +100,7 @@ export function startBackgroundWork(context: VmContext, repaired: Promise<boolea
       parts.schedules.start()
       resumeWhenWritable(context)
       parts.snapshots.start()
+      await context.tools.storage.bin.start()
     },
   })
 }

@@ -7,7 +7,7 @@ const { SEED = 1, ROUNDS = 25 } = process.env
 const timeout = 600_000
 
 const isFull = process.env.FULL === '1'
-const QUICK: OperationName[] = ['take a snapshot with memory', 'revert']
+const QUICK: OperationName[] = ['take a snapshot with memory', 'revert', 'undo a deletion']
 
 for (const operation of isFull ? OPERATION_NAMES : QUICK) {
   test(`${operation}: failover at every step`, { timeout }, () => playEveryStep(operation, ['failover']))

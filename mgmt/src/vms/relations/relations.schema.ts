@@ -24,6 +24,9 @@ export const VmRelations = z.strictObject({
   }),
   snapshots: z.array(z.strictObject({ id: Id, name: z.string() })).meta({ description: 'they are deleted with it' }),
   ingress: z.array(VmIngress),
+  undoHours: z.number().int().optional().meta({
+    description: 'for how long its deletion could be undone; with 0 that is final',
+  }),
   problem: z.string().nullable().meta({ description: 'why linked clones and sources may be missing from the lists' }),
 })
 export type VmRelations = z.infer<typeof VmRelations>

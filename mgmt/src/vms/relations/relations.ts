@@ -12,6 +12,7 @@ import { groupsOf } from '../../network/security/membership.rules.ts'
 import { securityGroupKind } from '../../network/security/security-group.kind.ts'
 import { volumeKind } from '../../storage/storage.kind.ts'
 import { basesOf, builtOn } from '../../storage/volumes/layer.rules.ts'
+import type { VmBin } from '../bin/bin.service.ts'
 import { checkDelete } from '../lifecycle/vm.create.ts'
 import { emptyIfNotFound } from '../lifecycle/vm.original.ts'
 import { scheduledVms } from '../schedule/schedule.rules.ts'
@@ -34,7 +35,7 @@ const refsOf = (kind: string, items: readonly { id: string; name: string }[]): R
 
 export function createRelations(
   context: Parameters<typeof checkDelete>[0] & Pick<VmContext, 'require'>,
-  snapshots: Pick<SnapshotService, 'list'>,
+  { snapshots, bin }: { snapshots: Pick<SnapshotService, 'list'>; bin: Pick<VmBin, 'undoHoursOf'> },
   ports: { readonly routing: Pick<RoutingPort, 'plan'> },
 ): RelationService {
   const { records, tools, require } = context
@@ -62,12 +63,17 @@ export function createRelations(
       const read = await Promise.allSettled(lists)
       const layers = read.flatMap(each => (each.status === 'fulfilled' ? each.value : []))
       const others = (related: typeof builtOn) =>
-        holdersOf(own.flatMap(volumeId => related(layers, volumeId)).filter(volumeId => !own.includes(volumeId)))
+        holdersOf(
+          own
+            .flatMap(volumeId => related(layers, volumeId))
+            .filter(volumeId => !own.includes(volumeId) && !tools.storage.bin.holds(volumeId)),
+        )
       return {
         linkedClones: await others(builtOn),
         cloneSources: await others(basesOf),
         snapshots: (await snapshots.list(id)).snapshots.map(snapshot => ({ id: snapshot.id, name: snapshot.name })),
         ingress: (await ports.routing.plan()).flatMap(router => ingressOf(id, router)),
+        undoHours: await bin.undoHoursOf(require(id)),
         problem: read.some(({ status }) => status === 'rejected') ? UNREADABLE : null,
       }
     },

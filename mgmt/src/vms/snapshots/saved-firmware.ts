@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
+import { allOf, type Step } from '../../core/kinds/transaction.ts'
 import { inTurnsByKey } from '../../core/lib/in-turn.ts'
 import { poolKind } from '../../storage/storage.kind.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
@@ -26,6 +27,8 @@ export interface SavedFirmware {
   replicate(vmId: string, taken?: StoredSnapshot): Promise<void>
   /** Provides the files of a snapshot on this host. False when neither the store nor this host has any. */
   fetch(snapshot: StoredSnapshot): Promise<boolean>
+  /** The step that gives the records of a VM to its entry in the recycle bin, or back. */
+  moving(fromId: string, toId: string): Step
   /** The VMs that have records. */
   vmIds(): Promise<string[]>
 }
@@ -61,6 +64,15 @@ export function createSavedFirmware(
   return {
     filesOf,
     vmIds: async () => (await records.ids()).map(id => id.slice(0, id.lastIndexOf('-'))),
+
+    moving: (fromId, toId) => async () => {
+      const stored = await records.list(fromId)
+      const steps = stored.flatMap(({ id, value }) => [
+        records.deleting(id),
+        records.putting(id.replace(fromId, toId), value),
+      ])
+      return await allOf(steps)()
+    },
 
     replicate: (vmId, taken) =>
       inTurn(vmId, async () => {

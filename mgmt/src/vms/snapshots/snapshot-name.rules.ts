@@ -1,6 +1,6 @@
 const MAX_LENGTH = 100
 
-/** The name of the snapshot that saves the current state before a revert. Pure, and shared with the UI. */
+/** The name of the snapshot that saves the current state before a revert. Pure. */
 export function nameBeforeRevert(target: string, taken: readonly string[]): string {
   const names = new Set(taken.map(name => name.toLowerCase()))
   for (let number = 1; ; number++) {

@@ -5,8 +5,8 @@ import { checkQuota } from '../../core/quotas/within-quota.ts'
 import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import { whyNoMemory } from '../hardware/hardware.rules.ts'
 import { emptyIfNotFound } from '../lifecycle/vm.original.ts'
-import type { StoredVm } from '../vm.store.ts'
-import { isOn, type SnapshotContext, sameFile } from './snapshot.context.ts'
+import type { StoredVm, VmRecords } from '../vm.store.ts'
+import { chainIn, isOn, type SnapshotContext, sameFile } from './snapshot.context.ts'
 import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 
 /**
@@ -52,10 +52,33 @@ export async function requireSpaceForMerge({ storage }: SnapshotContext, snapsho
   }
 }
 
-/** Throws `in_use` when a snapshot contains the volume. */
-export function refuseInSnapshot(snapshots: Pick<SnapshotRecords, 'all'>, volumeId: string): void {
+/** The other volumes that are based on the files of a snapshot. */
+export async function volumesBasedOn({ storage }: SnapshotContext, { config }: StoredSnapshot): Promise<string[]> {
+  const lists = config.disks.map(({ volumeId }) => storage.layers.list(volumeId).catch(emptyIfNotFound))
+  const layers = (await Promise.all(lists)).flat()
+  const clones = config.disks.flatMap(({ volumeId, file }) =>
+    layers.filter(layer => layer.volumeId !== volumeId && chainIn(layers, layer.path).includes(file.path)),
+  )
+  return [...new Set(clones.map(({ volumeId }) => volumeId))]
+}
+
+/** Refuses to change files that disks of other VMs are based on, unless those are in the recycle bin. */
+export async function refuseBase(context: SnapshotContext, snapshot: StoredSnapshot): Promise<void> {
+  const ids = (await volumesBasedOn(context, snapshot)).filter(id => !context.storage.bin.holds(id))
+  if (ids.length === 0) return
+  const clones = [...context.vms.records.all()].filter(vm => vm.config.disks.some(disk => ids.includes(disk.volumeId)))
+  const names = clones.map(({ name }) => `"${name}"`).join(', ')
+  throw new ApiError('in_use', `Linked clones depend on this snapshot: ${names}. Delete them first.`)
+}
+
+/** Throws `in_use` when a snapshot contains the volume, unless that is in the recycle bin. */
+export function refuseInSnapshot(
+  snapshots: Pick<SnapshotRecords, 'all'>,
+  vms: Pick<VmRecords, 'find'>,
+  volumeId: string,
+): void {
   const names = [...snapshots.all()].flatMap(({ config }) =>
-    config.disks.some(disk => disk.volumeId === volumeId) ? [`"${config.title}"`] : [],
+    config.disks.some(disk => disk.volumeId === volumeId) && vms.find(config.vmId) ? [`"${config.title}"`] : [],
   )
   if (names.length === 0) return
   const message = `The volume is part of the snapshots ${names.join(', ')}. Delete them first, or keep the volume.`
@@ -66,7 +89,7 @@ export const whyNoMemoryOf = ({ vms }: SnapshotContext, vm: StoredVm): string | 
   whyNoMemory(vms.observer.get(vm.id)?.live ?? { options: {}, disks: [] })
 
 /** Throws when no snapshot of this VM can be taken now. */
-export function checkTake(context: SnapshotContext, vm: StoredVm, { memory = false } = {}): void {
+export function checkTake(context: SnapshotContext, vm: StoredVm, { memory = false, undoesRevert = false } = {}): void {
   context.vms.assertCan('snapshot', vm)
   if (vm.config.disks.length === 0)
     throw new ApiError('illegal_state', 'This VM has no disks to snapshot. Add a disk first.')
@@ -78,14 +101,22 @@ export function checkTake(context: SnapshotContext, vm: StoredVm, { memory = fal
       'illegal_state',
       `The memory of ${vm.name} cannot be saved, because ${reason}. Take the snapshot without memory.`,
     )
-  if (context.snapshots.ofVm(vm.id).length >= LIMITS.snapshots.max)
+  if (!undoesRevert) refuseOneMore(context, vm.id)
+}
+
+export function refuseOneMore({ snapshots }: SnapshotContext, vmId: string): void {
+  if (snapshots.ofVm(vmId).filter(({ config }) => !config.undoesRevert).length >= LIMITS.snapshots.max)
     throw new ApiError('illegal_state', `A VM can have at most ${LIMITS.snapshots.max} snapshots. Delete some first.`)
 }
 
 /** Throws when the backing chains of the VM, or the quota of its project, allow no further snapshot. */
-export async function checkSpaceForOneMore({ storage, vms }: SnapshotContext, vm: StoredVm): Promise<void> {
+export async function checkSpaceForOneMore(
+  { storage, vms }: SnapshotContext,
+  vm: StoredVm,
+  { undoesRevert = false } = {},
+): Promise<void> {
   for (const { volumeId } of vm.config.disks) await storage.layers.checkDepth(volumeId)
-  await checkQuota(vms.core.store, vm, { snapshots: 1 })
+  if (!undoesRevert) await checkQuota(vms.core.store, vm, { snapshots: 1 })
 }
 
 /** libvirt writes the memory of a guest, with its keys and its cached files, to the local storage of the host. */

@@ -3,10 +3,20 @@ import { checkpointStore } from '../backup/checkpoint.store.ts'
 import { switchFiles } from '../context/vm.locks.ts'
 import { emptyIfNotFound } from '../lifecycle/vm.original.ts'
 import { beforeMergingIntoRaw } from './layer-changes.ts'
+import { refuseBase, volumesBasedOn } from './snapshot.checks.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
 import type { Move } from './snapshot.kind.ts'
 import { shrinkSnapshots } from './snapshot.shrink.ts'
 import type { StoredSnapshot } from './snapshot.store.ts'
+
+/** The merge would change the disks of linked clones in the recycle bin. One may be restored at the same moment. */
+async function purgeClones(context: SnapshotContext, snapshot: StoredSnapshot): Promise<void> {
+  const { bin } = context.storage
+  const ids = bin.all().length === 0 ? [] : (await volumesBasedOn(context, snapshot)).filter(bin.holds)
+  if (ids.length === 0) return
+  await bin.purgeVolumes(ids, 'It is a linked clone, whose snapshot is being deleted')
+  await refuseBase(context, snapshot)
+}
 
 /**
  * Deletes a snapshot. Backing files are merged with their overlays. They are marked first, so a cancelled or
@@ -14,6 +24,8 @@ import type { StoredSnapshot } from './snapshot.store.ts'
  */
 export async function deleteSnapshot(context: SnapshotContext, id: string, task: Work): Promise<void> {
   const { snapshots, vms } = context
+  const snapshot = snapshots.find(id)
+  if (snapshot !== undefined) await purgeClones(context, snapshot)
   const marked = await snapshots.update(id, { phase: 'deleting' })
   const { vmId, disks, merge } = marked.config
   try {

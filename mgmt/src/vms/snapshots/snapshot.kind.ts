@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Description, Id } from '../../core/api/common.schema.ts'
+import { Description, Id, Timestamp } from '../../core/api/common.schema.ts'
 import { defineKind, defineRecord } from '../../core/kinds/declarations.ts'
 import { HeldSize } from '../../core/quotas/quota.schema.ts'
 import { VmConfig } from '../../model/vms/vm.schema.ts'
@@ -23,6 +23,9 @@ const SnapshotRecord = z.strictObject({
   /** Taken for clones that are being created. The next start deletes it, unless one is based on it. */
   forClones: z.boolean().optional(),
   beforeVirtio: z.boolean().optional(),
+  /** Both require level 5. One that undoes a revert counts against no limit. */
+  expiresAt: Timestamp.optional(),
+  undoesRevert: z.boolean().optional(),
   /** Name of the VM in the hypervisor at that time. */
   vmName: z.string().optional(),
   /** The VM's settings at that time. */
@@ -52,7 +55,7 @@ export const snapshotKind = defineKind({
   permissions: { read: 'vms:read', write: 'vms:write' },
   uniqueNames: false,
   events: 'manual',
-  usage: { snapshots: config => (config.forClones ? 0 : 1) },
+  usage: { snapshots: config => (config.forClones || config.undoesRevert ? 0 : 1) },
   usedBy: { kind: 'vms', ids: config => [config.vmId] },
   // One for clones starts to count when linked clones are built on it.
   hasGrownAlready: () => true,
@@ -69,5 +72,12 @@ export const savedFirmwareRecord = defineRecord({
   key: 'settings/snapshot-firmware-',
   schema: z.strictObject({ snapshotIds: z.array(Id), variables: z.string().optional(), tpm: z.string().optional() }),
   secrets: { tpm: 'tpm-state' },
+  scope: { follows: 'vms' },
+})
+
+/** By the id of a VM: the sizes of its snapshots, by their ids. Requires level 5. */
+export const snapshotSizesRecord = defineRecord({
+  key: 'snapshot-sizes/',
+  schema: z.strictObject({ sizes: z.record(Id, z.number()) }),
   scope: { follows: 'vms' },
 })

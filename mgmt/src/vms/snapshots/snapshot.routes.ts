@@ -19,7 +19,7 @@ import type { SnapshotService } from './snapshot.service.ts'
 const SnapshotParams = z.strictObject({ id: Id, snapshotId: Id })
 
 const revisionOf = (all: readonly Snapshot[]) =>
-  digestOf(all.map(({ id, name, config }) => [id, name, config.description]))
+  digestOf(all.map(({ id, name, config }) => [id, name, config.description, config.expiresAt]))
 
 /** `/snapshots` and `/vms/{id}/snapshots`. */
 export function snapshotRoutes(snapshots: SnapshotService): Routes {
@@ -36,9 +36,14 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
       sites: 'open',
       members: 'any',
       shows: 'snapshots',
-      run: ({ query, request }) => {
+      run: async ({ query, request }) => {
         const found = snapshots.named(query.name ?? '').filter(listedFor(request))
-        return paginate(found, query, ({ id }) => id, 'descending')
+        const page = paginate(found, query, ({ id }) => id, 'descending')
+        const withSize = async (item: (typeof found)[number]) => ({
+          ...item,
+          sizeBytes: (await snapshots.sizes.of(item.vmId))[item.id],
+        })
+        return { ...page, items: await Promise.all(page.items.map(withSize)) }
       },
     })
 
@@ -72,7 +77,7 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
 
     route('PATCH /vms/:id/snapshots/:snapshotId', {
       operationId: 'updateVmSnapshot',
-      summary: 'Rename or describe a snapshot',
+      summary: 'Rename or describe a snapshot, or change its expiry',
       params: SnapshotParams,
       body: SnapshotUpdate,
       response: Snapshot,

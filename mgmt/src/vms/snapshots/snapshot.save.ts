@@ -30,9 +30,12 @@ export async function planSaving(
     })
   if (discardCurrentState) checkLoss({ losses: [dataOfVm(vm, 'The current state')], accepts: ['data'] })
   if (discardCurrentState || (vm.config.disks.length === 0 && saveAs === undefined)) return undefined
+  // A state that the user has not named is kept like something in the recycle bin. Without one, it stays.
+  const hours = saveAs === undefined ? await context.storage.bin.hoursFor(vm) : 0
+  const undoesRevert = hours > 0
   try {
-    checkTake(context, vm)
-    await checkSpaceForOneMore(context, vm)
+    checkTake(context, vm, { undoesRevert })
+    await checkSpaceForOneMore(context, vm, { undoesRevert })
   } catch (error) {
     explain(error)
   }
@@ -46,8 +49,12 @@ export async function planSaving(
       vms.view(vm).state.power === 'running' &&
       whyNoMemoryOf(context, vm) === undefined
     task.log(`Taking the snapshot "${name}"`)
-    await takeSnapshot(context, vms.require(vm.id), { name, description: '', memory, quiesce: false }, task).catch(
-      explain,
-    )
+    const expiry = undoesRevert && { undoesRevert, expiresAt: new Date(Date.now() + hours * 3_600_000).toISOString() }
+    await takeSnapshot(
+      context,
+      vms.require(vm.id),
+      { name, description: '', memory, quiesce: false, ...expiry },
+      task,
+    ).catch(explain)
   }
 }

@@ -8,6 +8,7 @@ import { storageRecords } from '../../storage/storage.store.ts'
 import { createOverlay } from '../../system/disks/qemu-img.layers.ts'
 import { readQcow2 } from '../../system/disks/qemu-img.ts'
 import { exec } from '../../system/exec.ts'
+import { disableBin } from '../../testing/bin.ts'
 import { BY, type TestVmsOptions, testVms } from '../../testing/vms.ts'
 import { vmRecords } from '../vm.store.ts'
 import { snapshotKind } from './snapshot.kind.ts'
@@ -133,6 +134,7 @@ test('a version that does not know snapshots opens the current files, and its wr
 
 test('deleting the VM leaves nothing of its snapshots', async () => {
   await using s = await withDisks()
+  await disableBin(s.t.storage)
   await s.take('one')
   await s.take('two')
   await s.succeeds(s.t.service.remove(s.id, true, BY))

@@ -1,35 +1,44 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import { binKind } from '../../storage/bin/bin.kind.ts'
 import { REPAIR_RETRY_MS, repairInTask } from '../context/vm.tasks.ts'
 import { emptyIfNotFound } from '../lifecycle/vm.original.ts'
 import { expiredSnapshots } from '../schedule/schedule.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { UsableSettings } from './saved-settings.rules.ts'
-import { savedSettings, whyNoResume } from './saved-settings.ts'
-import { checkMemoryLoss, checkSpaceForOneMore, checkTake, requireSpaceForMerge } from './snapshot.checks.ts'
+import { savedSettings } from './saved-settings.ts'
 import {
-  chainIn,
-  createSnapshotContext,
-  type SnapshotContext,
-  type SnapshotPorts,
-  type Work,
-} from './snapshot.context.ts'
+  checkMemoryLoss,
+  checkSpaceForOneMore,
+  checkTake,
+  refuseBase,
+  refuseOneMore,
+  requireSpaceForMerge,
+} from './snapshot.checks.ts'
+import { createSnapshotContext, type SnapshotContext, type SnapshotPorts, type Work } from './snapshot.context.ts'
 import { deleteSnapshot } from './snapshot.delete.ts'
+import { checkExpiry, startExpiry } from './snapshot.expiry.ts'
 import { removeUnused } from './snapshot.files.ts'
 import type { SnapshotConfig } from './snapshot.kind.ts'
+import { type MovedSnapshots, movingSnapshots } from './snapshot.moving.ts'
 import { checkRevert, recoverRevert, revertTo } from './snapshot.revert.ts'
 import { planSaving } from './snapshot.save.ts'
 import type { Snapshot, SnapshotCreate, SnapshotOfVm, SnapshotRevert, SnapshotUpdate } from './snapshot.schema.ts'
+import { createSnapshotSizes, type SnapshotSizes } from './snapshot.sizes.ts'
 import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 import { currentSnapshot, recoverTake, takeSnapshot } from './snapshot.take.ts'
 import { startUpkeep } from './snapshot.upkeep.ts'
+import { viewerOf } from './snapshot.view.ts'
 
 /** Use cases of snapshots. All throw `ApiError` for what the user can correct. */
 export interface SnapshotService {
   list(vmId: string): Promise<{ snapshots: Snapshot[]; currentId: string | null }>
   /** The snapshots, on all hosts, whose names contain the text, ignoring case. */
   named(part: string): SnapshotOfVm[]
+  readonly sizes: Pick<SnapshotSizes, 'of' | 'stale'>
   take(vmId: string, wanted: SnapshotCreate, by: Requestor): Promise<Task>
   update(vmId: string, id: string, change: SnapshotUpdate): Promise<Snapshot>
   revert(vmId: string, id: string, how: SnapshotRevert, by: Requestor): Promise<Task>
@@ -52,6 +61,10 @@ export interface SnapshotService {
   refuseTake(vm: StoredVm): void
   /** Takes one as a part of another task, and deletes older ones taken in this way. */
   takeScheduled(vm: StoredVm, how: { keep: number; quiesce: boolean; scheduleId?: string }, task: Work): Promise<void>
+  /** Prepares the commit that gives the snapshots of a VM to its entry in the recycle bin, or back. */
+  moving(fromId: string, toId: string, isAvailable?: (volumeId: string) => Promise<boolean>): Promise<MovedSnapshots>
+  /** Removes all snapshots of a VM, or of such an entry, without merging them. It is idempotent. */
+  forget(vmId: string): Promise<void>
   /** The VMs with an operation during which the service was killed, except merges: a VM can be started before these. */
   interruptedVms(): string[]
   /** Completes or undoes these operations of one VM. `isArriving`: it has not run since its last host failed. */
@@ -70,6 +83,8 @@ export function createSnapshotService(
   const { storage } = ports
   const context = createSnapshotContext(vms, snapshots, ports)
 
+  const sizes = createSnapshotSizes(context)
+
   const find = (vmId: string, id: string): StoredSnapshot => {
     const snapshot = snapshots.find(id)
     if (snapshot?.config.vmId !== vmId) throw notFound('snapshot', id)
@@ -83,80 +98,24 @@ export function createSnapshotService(
   /** An operation of another host is completed by that host. */
   const ownOf = (vmId: string) => snapshots.ofVm(vmId).filter(vms.core.owns)
   const isInterrupted = ({ phase, config }: StoredSnapshot) =>
-    phase === 'creating' || config.revert !== undefined || vms.records.find(config.vmId) === undefined
+    vms.records.find(config.vmId) === undefined
+      ? storage.bin.all().every(({ id }) => id !== config.vmId)
+      : phase === 'creating' || config.revert !== undefined
   const isMerging = ({ phase }: StoredSnapshot) => phase === 'deleting'
   const isLeftByClones = ({ phase, config }: StoredSnapshot) => phase === 'ready' && config.forClones === true
   const vmsWith = (isWanted: (snapshot: StoredSnapshot) => boolean) =>
     [...snapshots.all()].filter(each => vms.core.owns(each) && isWanted(each)).map(({ config }) => config.vmId)
-
-  /** Layers of the pools that contain the VM's disks. */
-  const layersOf = async (volumeIds: readonly string[]) => {
-    const lists = await Promise.all(volumeIds.map(async id => await storage.layers.list(id).catch(() => [])))
-    return [...new Map(lists.flat().map(layer => [layer.path, layer])).values()]
-  }
-  const viewer = async (records: readonly StoredSnapshot[]) => {
-    const volumeIds = new Set(records.flatMap(({ config }) => config.disks.map(disk => disk.volumeId)))
-    const sizes = new Map((await layersOf([...volumeIds])).map(layer => [layer.path, layer.allocatedBytes]))
-    return async (record: StoredSnapshot): Promise<Snapshot> => {
-      const { id, phase, createdAt, updatedAt, config } = record
-      const { title, description, parentId, memory, scheduled, beforeVirtio, disks } = config
-      const devices = {
-        disks: config.vm.disks
-          .filter(({ volumeId }) => disks.some(disk => disk.volumeId === volumeId))
-          .map(({ name, volumeId }) => ({ name, volumeId })),
-        nics: config.vm.nics.map(({ name, networkId }) => ({ name, networkId })),
-      }
-      const onDisks = disks.reduce((sum, { file }) => sum + (sizes.get(file.path) ?? 0), 0)
-      const memoryProblem = await whyNoResume(context, record)
-      // A pool that is offline must not hide the snapshots.
-      const { changes } = await savedSettings(context, record).catch(() => ({ changes: [] }))
-      return {
-        id,
-        name: title,
-        config: { description, parentId, memory, scheduled, ...(beforeVirtio && { beforeVirtio }) },
-        state: {
-          phase,
-          sizeBytes: onDisks + (await storage.layers.stateBytes(id)),
-          diskCount: disks.length,
-          devices,
-          ...(memoryProblem && { memoryProblem }),
-          ...(changes.length > 0 && { warnings: changes }),
-        },
-        createdAt,
-        updatedAt,
-      }
-    }
-  }
-
-  /** Refuses to change files that disks of other VMs are based on. */
-  const refuseBase = async (snapshot: StoredSnapshot) => {
-    const lists = snapshot.config.disks.map(({ volumeId }) => storage.layers.list(volumeId).catch(emptyIfNotFound))
-    const layers = (await Promise.all(lists)).flat()
-    for (const { volumeId, file } of snapshot.config.disks) {
-      const clones = layers.filter(
-        layer => layer.volumeId !== volumeId && chainIn(layers, layer.path).includes(file.path),
-      )
-      const ids = new Set(clones.map(layer => layer.volumeId))
-      const names = [...vms.records.all()].filter(vm => vm.config.disks.some(disk => ids.has(disk.volumeId)))
-      if (ids.size > 0)
-        throw new ApiError(
-          'in_use',
-          `Linked clones depend on this snapshot: ${names.map(vm => `"${vm.name}"`).join(', ')}. Delete them first.`,
-        )
-    }
-  }
 
   const take = async (vm: StoredVm, wanted: Parameters<typeof takeSnapshot>[2], task: Work) => {
     task.log(`Taking the snapshot "${wanted.name}"`)
     return await takeSnapshot(context, vm, wanted, task)
   }
 
-  /** Removes all snapshots of a VM. It is idempotent. */
   const forget = async (vmId: string) => {
     const all = snapshots.ofVm(vmId)
     for (const snapshot of all) {
       await storage.layers.removeState(snapshot.id)
-      await snapshots.delete(snapshot.id)
+      await snapshots.delete(snapshot.id, undefined, { ofAnyHost: true })
     }
     await context.firmware.replicate(vmId)
     const named = all.flatMap(({ config: { disks, take = [] } }) => [
@@ -177,6 +136,7 @@ export function createSnapshotService(
     const snapshot = snapshots.find(id)
     if (snapshot === undefined || !vms.core.owns(snapshot)) return
     const vm = vms.records.find(snapshot.config.vmId)
+    if (vm === undefined && (await readKind(vms.core.store, binKind).has(snapshot.config.vmId))) return
     // A version that does not know snapshots deleted the VM.
     if (vm === undefined) return await forget(snapshot.config.vmId)
     const title = `Finish the ${snapshot.config.revert ? 'revert to' : 'snapshot'} "${snapshot.config.title}" of ${vm.name}`
@@ -192,7 +152,7 @@ export function createSnapshotService(
   /** A snapshot that was taken for clones before the service was killed is deleted, unless a clone depends on it. */
   const deleteUnlessCloned = async (snapshot: StoredSnapshot) => {
     try {
-      await refuseBase(snapshot)
+      await refuseBase(context, snapshot)
       await snapshots.update(snapshot.id, { phase: 'deleting' })
     } catch (error) {
       // The clone may be an incomplete one, whose removal is still to come.
@@ -217,42 +177,55 @@ export function createSnapshotService(
   })
 
   return {
+    sizes,
+
     async list(vmId) {
       const vm = vms.require(vmId)
       const records = snapshots.ofVm(vmId)
       return {
-        snapshots: await Promise.all(records.map(await viewer(records))),
+        snapshots: await Promise.all(records.map(await viewerOf(context, records))),
         currentId: await currentSnapshot(context, vm),
       }
     },
 
     named(part) {
       const text = part.toLowerCase()
-      return [...snapshots.all()].flatMap(({ id, createdAt, config: { vmId, title } }) => {
+      return [...snapshots.all()].flatMap(({ id, createdAt, config: { vmId, title, expiresAt } }) => {
         const vm = title.toLowerCase().includes(text) ? vms.records.find(vmId) : undefined
-        return vm ? [{ id, name: title, vmId, vmName: vm.name, createdAt }] : []
+        return vm ? [{ id, name: title, vmId, vmName: vm.name, ...(expiresAt && { expiresAt }), createdAt }] : []
       })
     },
 
     async take(vmId, wanted, by) {
       const vm = vms.require(vmId)
       checkTake(context, vm, wanted)
+      checkExpiry(context, wanted.expiresAt)
       await checkSpaceForOneMore(context, vm)
       if (wanted.memory) await checkMemoryLoss(context, vm)
       const run = async (task: Work) => void (await take(vm, wanted, task))
       return await vms.task('vm.snapshot', `Take a snapshot of ${vm.name}`, vm, by, run, { verbs: ['snapshot'] })
     },
 
-    async update(vmId, id, { name, description }) {
+    async update(vmId, id, { name, description, expiresAt }) {
       const { config } = find(vmId, id)
+      const hasNewExpiry = expiresAt !== undefined && (expiresAt ?? undefined) !== config.expiresAt
+      if (hasNewExpiry) checkExpiry(context, expiresAt)
+      // One that undoes a revert becomes an ordinary one when a user gives it a name or an expiry.
+      const isAdopted = config.undoesRevert && (hasNewExpiry || (name ?? config.title) !== config.title)
+      if (isAdopted) {
+        refuseOneMore(context, vmId)
+        await checkQuota(vms.core.store, vms.require(vmId), { snapshots: 1 })
+      }
       const record = await context.note(id, {
+        ...(isAdopted && { undoesRevert: undefined, expiresAt: undefined }),
+        ...(hasNewExpiry && { expiresAt: expiresAt ?? undefined }),
         title: name ?? config.title,
         description: description ?? config.description,
         // A snapshot that a user renames is kept.
         scheduled: config.scheduled && (name ?? config.title) === config.title,
       })
       vms.core.events.resource('vms', vmId, 'updated')
-      return await (await viewer([record]))(record)
+      return await (await viewerOf(context, [record]))(record)
     },
 
     async revert(vmId, id, how, by) {
@@ -278,7 +251,7 @@ export function createSnapshotService(
       // Deleting a snapshot whose repair keeps failing is the way out of `AWAITING_REPAIR`, which allows this verb.
       const verb = isInterrupted(snapshot) ? 'editHardware' : 'snapshot'
       vms.assertCan(verb, vm)
-      await refuseBase(snapshot)
+      await refuseBase(context, snapshot)
       await requireSpaceForMerge(context, snapshot)
       const title = `Delete the snapshot "${snapshot.config.title}" of ${vm.name}`
       return await vms.task('vm.delete-snapshot', title, vm, by, task => deleteSnapshot(context, id, task), {
@@ -325,7 +298,7 @@ export function createSnapshotService(
       const taken = snapshots.ofVm(vm.id).filter(({ config }) => config.scheduleId === scheduleId)
       for (const snapshot of expiredSnapshots(taken, keep, Date.now())) {
         try {
-          await refuseBase(snapshot)
+          await refuseBase(context, snapshot)
         } catch (error) {
           if (!(error instanceof ApiError) || error.code !== 'in_use') throw error
           // One snapshot that cannot be deleted must not block deleting the others, or fail every run.
@@ -338,6 +311,8 @@ export function createSnapshotService(
       }
     },
 
+    moving: (...between) => movingSnapshots(context, ...between),
+    forget,
     interruptedVms: () => vmsWith(isInterrupted),
     async repair(vmId, signal, isArriving) {
       for (const { id } of ownOf(vmId).filter(isInterrupted)) await finish(id, signal, isArriving)
@@ -346,6 +321,8 @@ export function createSnapshotService(
     start() {
       for (const id of vmsWith(each => isMerging(each) || isLeftByClones(each))) merger.wake(id)
       startUpkeep(context)
+      startExpiry(context)
+      sizes.start()
     },
   }
 }

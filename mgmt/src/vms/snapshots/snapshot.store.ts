@@ -26,7 +26,11 @@ export function snapshotRecords(core: RecordKeeper): SnapshotRecords {
     settings.set(config.vmId, config.vm)
     return config
   }
-  const forget = ({ id, config: { vmId } }: StoredSnapshot) => {
+  /** A snapshot passes to the entry of its VM in the recycle bin, and back. */
+  const indexed = new Map<string, string>()
+  const forget = ({ id }: StoredSnapshot) => {
+    const vmId = indexed.get(id) ?? ''
+    indexed.delete(id)
     const ids = byVm.get(vmId)
     ids?.delete(id)
     if (ids?.size !== 0) return
@@ -34,11 +38,20 @@ export function snapshotRecords(core: RecordKeeper): SnapshotRecords {
     settings.delete(vmId)
   }
   const records = cachedRecords(core, snapshotKind, openKind(core, snapshotKind, { intern }), {
-    onKeep: ({ id, config: { vmId } }) => byVm.set(vmId, (byVm.get(vmId) ?? new Set()).add(id)),
+    onKeep(snapshot) {
+      const {
+        id,
+        config: { vmId },
+      } = snapshot
+      if (indexed.get(id) === vmId) return
+      forget(snapshot)
+      indexed.set(id, vmId)
+      byVm.set(vmId, (byVm.get(vmId) ?? new Set()).add(id))
+    },
     onForget: forget,
   })
   return {
     ...records,
-    ofVm: vmId => [...(byVm.get(vmId) ?? [])].flatMap(id => records.find(id) ?? []),
+    ofVm: vmId => [...(byVm.get(vmId) ?? [])].sort().flatMap(id => records.find(id) ?? []),
   }
 }

@@ -35,6 +35,7 @@ export async function takeSnapshot(
     scheduleId?: string | undefined
     forClones?: boolean
     beforeVirtio?: boolean
+    undoesRevert?: boolean
   },
   task: Work,
 ): Promise<StoredSnapshot> {
@@ -65,6 +66,8 @@ export async function takeSnapshot(
         ...(wanted.scheduleId && { scheduleId: wanted.scheduleId }),
         ...(wanted.forClones && { forClones: true }),
         ...(wanted.beforeVirtio && { beforeVirtio: true }),
+        ...(wanted.expiresAt && { expiresAt: wanted.expiresAt }),
+        ...(wanted.undoesRevert && { undoesRevert: true }),
         // The memory can only be loaded under the name that the hypervisor knows.
         vmName: observed?.name ?? vm.name,
         vm: memory && observed?.live ? withRunningHardware(vm.config, observed.live) : vm.config,

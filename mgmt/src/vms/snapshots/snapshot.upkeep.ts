@@ -2,6 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { allSteps } from '../../core/lib/together.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
+import { binKind } from '../../storage/bin/bin.kind.ts'
 import { devicesOf } from './saved-settings.rules.ts'
 import type { SnapshotContext } from './snapshot.context.ts'
 import { snapshotKind } from './snapshot.kind.ts'
@@ -27,7 +28,8 @@ export function startUpkeep(context: SnapshotContext): void {
 
   const removeUnusedFirmware = async () => {
     for (const id of await firmware.vmIds())
-      if (!(await readKind(core.store, vmKind).has(id))) await firmware.replicate(id)
+      if (!(await readKind(core.store, vmKind).has(id)) && !(await readKind(core.store, binKind).has(id)))
+        await firmware.replicate(id)
   }
 
   /** For older snapshots, and those that were taken on local storage. */

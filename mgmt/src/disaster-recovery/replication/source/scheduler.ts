@@ -14,6 +14,7 @@ import type { CycleWatcher } from '../replication.port.ts'
 import type { ReplicationActivity } from '../replication.schema.ts'
 import { ATTACH_MS, attach } from './attach.ts'
 import { CHECKPOINT_ID, type Cycle, type CycleCache, runCycle } from './cycle.ts'
+import { replicationInBin } from './deleted-vm.ts'
 
 /** For each site. More would only slow down each other, and the guests. */
 const COMPARISONS = 2
@@ -172,6 +173,7 @@ export function createScheduler(context: ReplicationContext) {
   }
   const worker = workers.addKeyed('replications', { title: 'Replicating VMs', mayHang: true, run })
 
+  context.vms.keepInBin('replication', replicationInBin(core))
   context.vms.onDeletion(async vmId => {
     for (const { id, config } of await store.list()) if (config.vmId === vmId) await store.delete(id)
   })

@@ -383,7 +383,7 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
         () => space(pool, source),
         async () => await register?.(pool.id),
       )
-      return { ...createDevicePool(images, writePastCache), claims: cephHolders(at) }
+      return { ...createDevicePool(images, writePastCache), freesLate: true, claims: cephHolders(at) }
     },
   }
 }

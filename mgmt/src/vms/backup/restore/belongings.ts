@@ -21,7 +21,11 @@ const isEnforcing = ({ config }: Group) => config.mode === 'enforce'
  * A copy is in the groups that its source is in today. Without a source, these are the groups that still name it or its
  * tags. Only a VM that none of them would filter joins those of the backup, by id or name: a group also opens ports.
  */
-export async function planGroups({ core, records }: BackupContext, manifest: Manifest, { record }: NewVm) {
+export async function planGroups(
+  { core, records }: BackupContext,
+  manifest: Manifest,
+  { record }: Pick<NewVm, 'record'>,
+) {
   const all = await readKind(core.store, securityGroupKind).list()
   const source = [records.find(manifest.id)].find(vm => vm && isSameProject(vm, record))
   const own = groupsOf(all, candidateOf(record))
@@ -61,7 +65,12 @@ export async function joinGroups({ core }: BackupContext, { record }: NewVm, ids
  * The folder with the id or the path of that in the backup. Jobs, schedules and grants select VMs by their folder, so a
  * takeover brings a missing one along, with the id that a settings report has for it.
  */
-export async function planFolder({ core }: BackupContext, manifest: Manifest, plan: NewVm, by: Caller) {
+export async function planFolder(
+  { core }: BackupContext,
+  manifest: Manifest,
+  plan: Pick<NewVm, 'record' | 'isCopy'>,
+  by: Caller,
+) {
   const { projectId, config } = plan.record
   const all = await readKind(core.store, folderKind).list()
   const missing: { id: string; name: string; projectId: string | undefined; config: { parentId: string | null } }[] = []

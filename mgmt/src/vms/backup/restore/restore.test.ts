@@ -3,6 +3,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { firmwareRecord } from '../../../cluster/failover/vm-failover.kind.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import { newId } from '../../../core/lib/id.ts'
+import { disableBin } from '../../../testing/bin.ts'
 import { testVmBackups } from '../../../testing/vm-backups.ts'
 import { BY } from '../../../testing/vms.ts'
 
@@ -45,6 +46,7 @@ describe('as a new VM', () => {
 describe('in place', () => {
   it('replaces one disk, or all with the hardware, and keeps the notes', async () => {
     await using t = await testVmBackups()
+    await disableBin(t.storage)
     const id = await t.make({ ...TWO_DISKS, cpus: 1, start: true })
     const backup = await t.backUp(id)
     await expect(t.restore(backup, { replaceVmId: id })).rejects.toThrow('shut it down')
@@ -86,6 +88,7 @@ describe('in place', () => {
       await ended.promise
     }
     await using t = await testVmBackups({
+      withoutBin: true,
       wrapDriver: driver => ({ ...driver, define: spec => hang().then(() => driver.define(spec)) }),
       wrapStorage: storage =>
         moment === 'after'

@@ -61,13 +61,9 @@ export function chosenDisks(manifest: Manifest, diskIds: VmRestore['diskIds']): 
   return manifest.config.disks.filter(({ id }) => diskIds?.includes(id) ?? true)
 }
 
-async function nicsFor(
-  context: BackupContext,
-  manifest: Manifest,
-  wanted: VmRestore,
-  isCopy: boolean,
-  notes: string[],
-) {
+type Adapters = Partial<Pick<VmRestore, 'nics' | 'disconnected' | 'replaceVmId'>>
+
+async function nicsFor(context: BackupContext, manifest: Manifest, wanted: Adapters, isCopy: boolean, notes: string[]) {
   const { nics: chosen = [], disconnected = isCopy, replaceVmId } = wanted
   const unknown = chosen.find(({ id }) => manifest.config.nics.every(nic => nic.id !== id))
   if (unknown !== undefined) throw invalid(`The backup has no network adapter with the id ${unknown.id}.`, 'nics')
@@ -99,7 +95,7 @@ async function nicsFor(
 export async function settingsFor(
   context: BackupContext,
   manifest: Manifest,
-  wanted: VmRestore,
+  wanted: Adapters,
   { hostId, isCopy }: { hostId: string; isCopy: boolean },
 ): Promise<{ config: VmConfig; notes: string[] }> {
   const { checks, tools } = context
