@@ -127,6 +127,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/vms/snapshots/AllSnapshotsPage.tsx'), 'AllSnapshotsPage'),
   ),
   page(
+    '/recycle-bin',
+    lazyRouteComponent(() => import('./pages/recycle-bin/RecycleBinPage.tsx'), 'RecycleBinPage'),
+  ),
+  page(
     '/backups',
     lazyRouteComponent(() => import('./pages/backups/BackupsPage.tsx'), 'BackupsPage'),
   ),

@@ -4,6 +4,7 @@ import { useNavigateTo } from '../components/Link.tsx'
 import { useAction } from '../components/useAction.ts'
 import { ReplicateVms } from '../pages/backups/replication/ReplicateVms.tsx'
 import { ExportDialog } from '../pages/exports/ExportDialog.tsx'
+import { undoingAll } from '../pages/recycle-bin/undo.ts'
 import { reportBulk } from '../pages/vms/bulk.ts'
 import { CloneVm } from '../pages/vms/CloneVm.tsx'
 import { DeleteVmsDialog } from '../pages/vms/DeleteVmsDialog.tsx'
@@ -19,6 +20,7 @@ import { TakeSnapshots } from '../pages/vms/snapshots/TakeSnapshots.tsx'
 import { changeTagsOf, type TagChange } from '../pages/vms/tags.ts'
 import { useBulkAction } from '../pages/vms/useBulkAction.ts'
 import { vmApi } from '../pages/vms/vm-api.ts'
+import { showToast } from '../stores/toast.ts'
 import { paths } from '../util/paths.ts'
 import type { DialogProps } from './action.ts'
 
@@ -82,21 +84,19 @@ export function Delete(props: Props) {
   const isOnItsPage = useLocation().pathname === paths.vm(item.id)
   const remove = useAction({
     title: `Delete ${item.name}`,
-    run: (withDisks: boolean) => vmApi.delete(item.id, withDisks),
-    done: `Deleting ${item.name}`,
+    async run([withDisks, related, isFinal]: [boolean, readonly Related[], boolean]) {
+      if (items.length > 1) {
+        const result = await deleteAll(related, withDisks)
+        return reportBulk(result, 'Delete', 'VM', isFinal ? undefined : undoingAll(result.deletions))
+      }
+      const deletion = { id: item.id, ...(await vmApi.delete(item.id, withDisks)) }
+      showToast({ tone: 'ok', title: `Deleting ${item.name}`, action: isFinal ? undefined : undoingAll([deletion]) })
+    },
     refresh: [['vms'], ['tasks']],
     onSuccess: () => (isOnItsPage ? go(paths.vms()) : onDone()),
   })
-  const removeAll = useAction({
-    title: 'Delete',
-    run: async ([withDisks, related]: [boolean, readonly Related[]]) =>
-      reportBulk(await deleteAll(related, withDisks), 'Delete'),
-    refresh: [['vms'], ['tasks']],
-    onSuccess: onDone,
-  })
-  const confirmed = (withDisks: boolean, related: readonly Related[]) => {
-    if (items.length > 1) removeAll.mutate([withDisks, related])
-    else remove.mutate(withDisks)
+  const confirmed = (...choices: [boolean, readonly Related[], boolean]) => {
+    remove.mutate(choices)
     onClose()
   }
   return <DeleteVmsDialog vms={items} skipped={skipped} onClose={onClose} onDelete={confirmed} />

@@ -1,6 +1,5 @@
 import { ArrowRightLeft, BriefcaseBusiness, Copy, Download, Expand, Pencil, Trash2, Unplug } from 'lucide-react'
 import type { Vm, Volume } from '../../../mgmt/api-types.ts'
-import { volumeApi } from '../pages/volumes/volume-api.ts'
 import {
   whyBusy,
   whyNotClone,
@@ -69,13 +68,7 @@ const remove: Action<Volume> = {
   permission,
   danger: true,
   whyNot: whyNotDelete,
-  run: ({ id }) => volumeApi.delete(id),
-  done: 'Deleting',
-  question: name => ({
-    title: `Delete ${name}?`,
-    message: 'All data on it will be lost. This cannot be undone.',
-    typeName: name,
-  }),
+  dialog: dialog('Delete'),
 }
 
 /** The actions for volumes by name. */

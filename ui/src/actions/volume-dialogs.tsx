@@ -5,6 +5,7 @@ import { EditDialog } from '../pages/EditDialog.tsx'
 import { ExportDialog } from '../pages/exports/ExportDialog.tsx'
 import { AttachVolume } from '../pages/volumes/AttachVolume.tsx'
 import { CloneVolume } from '../pages/volumes/CloneVolume.tsx'
+import { DeleteVolumes } from '../pages/volumes/DeleteVolumes.tsx'
 import { GrowVolume } from '../pages/volumes/GrowVolume.tsx'
 import { MoveVolume } from '../pages/volumes/MoveVolume.tsx'
 import type { DialogProps } from './action.ts'
@@ -23,3 +24,5 @@ export function Edit({ item, onClose }: Props) {
   const others = useQuery(queries.volumes()).data
   return <EditDialog item={item} kind="volumes" others={others} onClose={onClose} />
 }
+
+export const Delete = ({ items, ...props }: Props) => <DeleteVolumes volumes={items} {...props} />

@@ -6,7 +6,7 @@ import { createStore } from '../stores/create-store.ts'
 /** The project in the top bar, if any. Lists show its resources, and forms create new ones in it. */
 export const projectStore = createStore<Project | null>(null)
 
-const OWNED = ['/vms', '/folders', '/volumes', '/uploads', '/security-groups']
+const OWNED = ['/vms', '/folders', '/volumes', '/uploads', '/security-groups', '/deleted-items']
 const SHAREABLE = ['/networks', '/images']
 const CREATING = [...OWNED, '/networks', '/images/actions/import', '/vms/actions/import']
 

@@ -136,6 +136,8 @@ export const queries = {
       ...readItems(['cloud-images'], '/cloud-images'),
       staleTime: Number.POSITIVE_INFINITY,
     }),
+  deletedItems: () => list('deleted-items'),
+  recycleBinSettings: () => readTagged(['settings', 'one', 'recycle-bin'], '/settings/recycle-bin'),
   memorySettings: () => readTagged(['settings', 'one', 'memory'], '/settings/memory'),
   downloadSettings: () => readTagged(['settings', 'one', 'downloads'], '/settings/downloads'),
 

@@ -2,7 +2,7 @@ import { type QueryKey, useMutation, useQueryClient } from '@tanstack/react-quer
 import { useCallback, useRef } from 'react'
 import { isDeclined, toFailure } from '../api/errors.ts'
 import { isRecording, recordAction } from '../api/recording.ts'
-import { showToast } from '../stores/toast.ts'
+import { showToast, type ToastAction } from '../stores/toast.ts'
 
 type Options<In, Out> = {
   /** Title for errors: "Start web-1". */
@@ -10,6 +10,8 @@ type Options<In, Out> = {
   run: (input: In) => Promise<Out>
   /** Message on success; none by default, for example when a task shows its progress. */
   done?: string | ((result: Out, input: In) => string)
+  /** A button beside that message. */
+  undo?: (result: Out, input: In) => ToastAction | false
   /** Queries to refresh at once, without waiting for an event. */
   refresh?: readonly QueryKey[]
   onSuccess?: (result: Out, input: In) => void
@@ -27,12 +29,17 @@ export function reportFailure(title: string, error: unknown): void {
 /** Runs a change, shows its result, and refreshes affected queries. */
 export function useAction<In = void, Out = unknown>(options: Options<In, Out>) {
   const client = useQueryClient()
-  const { title, run, done, refresh = [], onSuccess, quiet = false } = options
+  const { title, run, done, undo, refresh = [], onSuccess, quiet = false } = options
   const mutation = useMutation({
     mutationFn: run,
     onSuccess: (result, input) => {
       for (const queryKey of refresh) void client.invalidateQueries({ queryKey })
-      if (done) showToast({ tone: 'ok', title: typeof done === 'function' ? done(result, input) : done })
+      if (done)
+        showToast({
+          tone: 'ok',
+          title: typeof done === 'function' ? done(result, input) : done,
+          action: undo?.(result, input) || undefined,
+        })
       onSuccess?.(result, input)
     },
     onError: (error, input) => {

@@ -24,6 +24,7 @@ import {
   Server,
   Settings,
   ShieldCheck,
+  Trash2,
   Waypoints,
 } from 'lucide-react'
 import type { Session } from '../../../mgmt/api-types.ts'
@@ -68,6 +69,7 @@ const VMS: readonly NavPage[] = [
     icon: ChartPie,
     words: 'shares limits reservations',
   },
+  { label: 'Recycle bin', href: paths.recycleBin(), anywhere: 'vms:read', icon: Trash2, words: 'deleted undo trash' },
   {
     label: 'Import from VMware',
     href: paths.vmware(),

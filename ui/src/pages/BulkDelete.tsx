@@ -13,22 +13,35 @@ type Props = {
   skipped: number
   /** Data would be lost: the user has to type how many are deleted. */
   typed?: boolean
+  /** There is one, which the title and the typed phrase name. */
+  byName?: boolean
+  reason?: string | null
   onClose: () => void
   onDelete: () => void
 }
 
 /** Asks before the selected volumes or images are deleted. */
-export function BulkDelete({ noun, message, names, skipped, typed = false, onClose, onDelete }: Props) {
+export function BulkDelete({
+  noun,
+  message,
+  names,
+  skipped,
+  typed = false,
+  byName = false,
+  onClose,
+  onDelete,
+  ...props
+}: Props) {
   const [text, setText] = useState('')
   const input = useRef<HTMLInputElement>(null)
-  const phrase = `delete ${names.length}`
-  const reason = typed && text !== phrase ? `Type ${phrase} to confirm` : null
+  const phrase = byName ? String(names) : `delete ${names.length}`
+  const reason = props.reason ?? (typed && text !== phrase ? `Type ${phrase} to confirm` : null)
   return (
     <FormDialog
       role="alertdialog"
       size="sm"
       onClose={onClose}
-      title={`Delete ${plural(names.length, noun)}?`}
+      title={`Delete ${byName ? phrase : plural(names.length, noun)}?`}
       description={message}
       {...(typed && { initialFocus: input })}
       action="Delete"
@@ -40,7 +53,7 @@ export function BulkDelete({ noun, message, names, skipped, typed = false, onClo
         onDelete()
       }}
     >
-      <NameList names={names} />
+      {!byName && <NameList names={names} />}
       <SkippedNotice count={skipped} noun={noun} />
       {typed && <TypedPhrase ref={input} phrase={phrase} typed={text} onChange={setText} />}
     </FormDialog>

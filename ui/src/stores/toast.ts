@@ -1,11 +1,14 @@
 import { createStore } from './create-store.ts'
 
+export type ToastAction = { label: string; run: () => unknown }
+
 export type Toast = {
   id: number
   tone: 'ok' | 'info' | 'bad'
   title: string
   message?: string | undefined
   requestId?: string | undefined
+  action?: ToastAction | undefined
 }
 
 /** Visible messages, oldest first. */
@@ -13,6 +16,7 @@ export const toastStore = createStore<readonly Toast[]>([])
 
 /** Errors stay until they are dismissed. */
 const LIFETIME_MS = { ok: 4000, info: 6000, bad: null }
+const WITH_ACTION_MS = 15_000
 const MAX_SHOWN = 4
 let nextId = 1
 
@@ -25,6 +29,6 @@ export function dismissToast(id: number): void {
 export function showToast(toast: Omit<Toast, 'id'>): void {
   const id = nextId++
   toastStore.set(shown => [...shown, { ...toast, id }].slice(-MAX_SHOWN))
-  const lifetime = LIFETIME_MS[toast.tone]
+  const lifetime = toast.action ? WITH_ACTION_MS : LIFETIME_MS[toast.tone]
   if (lifetime !== null) setTimeout(() => dismissToast(id), lifetime)
 }

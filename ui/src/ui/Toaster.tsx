@@ -1,6 +1,7 @@
 import { CircleAlert, CircleCheck, Info, X } from 'lucide-react'
 import { useStore } from '../stores/create-store.ts'
 import { dismissToast, type Toast, toastStore } from '../stores/toast.ts'
+import { Button } from './Button.tsx'
 import { CopyText } from './CopyText.tsx'
 import { IconButton } from './IconButton.tsx'
 
@@ -11,6 +12,10 @@ const icons = {
 }
 
 function ToastCard({ toast }: { toast: Toast }) {
+  const act = () => {
+    dismissToast(toast.id)
+    toast.action?.run()
+  }
   return (
     <li className="toast-in pointer-events-auto flex items-start gap-2.5 rounded-md bg-raised py-2.5 pr-2 pl-3 shadow-pop [&>svg]:mt-0.5 [&>svg]:size-4 [&>svg]:shrink-0">
       {icons[toast.tone]}
@@ -23,6 +28,11 @@ function ToastCard({ toast }: { toast: Toast }) {
           </div>
         )}
       </div>
+      {toast.action && (
+        <Button size="sm" onClick={act}>
+          {toast.action.label}
+        </Button>
+      )}
       <IconButton label="Dismiss" icon={<X />} size="sm" onClick={() => dismissToast(toast.id)} />
     </li>
   )

@@ -17,6 +17,7 @@ export const paths = {
   vm: (id: string, tab?: string) => `/vms/${encodeURIComponent(id)}${tab ? `?tab=${tab}` : ''}`,
   vmConsole: (id: string) => `/vms/${encodeURIComponent(id)}/console`,
   snapshots: () => '/snapshots',
+  recycleBin: () => '/recycle-bin',
   backups: (tab?: string) => (tab ? `/backups?tab=${tab}` : '/backups'),
   images: () => '/images',
   volumes: (name?: string) => `/volumes${name ? `?name=${encodeURIComponent(name)}` : ''}`,

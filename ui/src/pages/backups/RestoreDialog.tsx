@@ -18,6 +18,7 @@ import { Select } from '../../ui/Select.tsx'
 import { formatDateTime } from '../../util/time.ts'
 import { formatBytes, formatMiB, plural } from '../../util/units.ts'
 import { nameProblem, takenNames } from '../names.ts'
+import { undoingAll, undoSentence, useUndoHours } from '../recycle-bin/undo.ts'
 import { poolsOfHosts } from '../vms/vm-pools.ts'
 import { poolOption } from '../volumes/PoolField.tsx'
 import { optionOf, originOf } from './backup-labels.ts'
@@ -103,22 +104,32 @@ function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { save
     ...(draft.start === 'instant' && { instant: true }),
   }
 
+  const undoHours = useUndoHours([source ?? {}]) ?? 0
   const restore = useAction({
     title,
     quiet: true,
     run: () =>
       api('POST', '/backup-targets/{id}/backups/{backupId}/actions/restore', { params: paramsOf(backup), body }),
     done: `Restoring ${replaced?.name ?? name}`,
+    undo: started =>
+      replaced !== undefined && undoHours > 0 && 'taskId' in started && undoingAll([{ ...started, id: replaced.id }]),
     refresh: [['tasks'], ['vms']],
     onSuccess: onClose,
   })
   const overwrite = useMutation({
     async mutationFn({ name }: Vm) {
-      const message = isForeign
+      const effect = isForeign
         ? `This is a backup of the VM ${saved.name} at ${originOf(backup)}. It replaces all data on the selected disks.`
-        : `Everything written to the selected disks since ${formatDateTime(backup.time)} will be lost.`
+        : `Everything written to the selected disks since ${formatDateTime(backup.time)} is replaced.`
+      const message = `${effect} ${undoSentence(undoHours)}`
       const details = <Differences lines={await differencesOf(backup, body)} />
-      const question = { title: `Overwrite ${name}?`, message, details, action: 'Overwrite', typeName: name }
+      const question = {
+        title: `Overwrite ${name}?`,
+        message,
+        details,
+        action: 'Overwrite',
+        typeName: undoHours > 0 ? undefined : name,
+      }
       if (await confirm(question)) restore.mutate()
     },
   })

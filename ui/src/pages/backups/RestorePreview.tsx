@@ -7,9 +7,9 @@ import { Notice } from '../../ui/Notice.tsx'
 import { useSettled } from '../vms/create/useSettled.ts'
 
 /** Each dry run is audited, so it waits for a pause in the typing. */
-const PAUSE_MS = 800
+export const PAUSE_MS = 800
 /** It accepts all that a restore can lose, so that only the restore itself asks about that. */
-const DRY_RUN = { dryRun: 'true', acceptLoss: 'backup,filter,encryption,failover,replica,data' } as const
+export const DRY_RUN = { dryRun: 'true', acceptLoss: 'backup,filter,encryption,failover,replica,data' } as const
 
 export async function differencesOf(backup: Backup, body: VmRestore): Promise<string[]> {
   const request = { params: paramsOf(backup), query: DRY_RUN, body }

@@ -4,6 +4,7 @@ import type { GrantScope } from '../../api/access-queries.ts'
 import { accessQueries } from '../../api/access-queries.ts'
 import { api } from '../../api/client.ts'
 import { users } from '../../api/user-queries.ts'
+import { ExpiryField } from '../../components/ExpiryField.tsx'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Combobox } from '../../ui/Combobox.tsx'
@@ -35,6 +36,7 @@ export function GrantDialog({ scope: fixed, onClose }: { scope: GrantScope | und
   const [subject, setSubject] = useState<string | null>(null)
   const [roleName, setRoleName] = useState('vm-user')
   const [scope, setScope] = useState(fixed ?? null)
+  const [expiresAt, setExpiresAt] = useState<string | null>(null)
   const role = roles.find(({ name }) => name === roleName)
   const save = useAction({
     title: 'Grant role',
@@ -42,7 +44,12 @@ export function GrantDialog({ scope: fixed, onClose }: { scope: GrantScope | und
     run: () => {
       const where = scope && Object.keys(scope).length === 0 ? { installation: true } : scope
       return api('POST', '/grants', {
-        body: { roleId: roleName, ...(JSON.parse(subject ?? '{}') as Subject), ...where },
+        body: {
+          roleId: roleName,
+          ...(JSON.parse(subject ?? '{}') as Subject),
+          ...where,
+          ...(expiresAt && { expiresAt }),
+        },
       })
     },
     refresh: [['grants']],
@@ -62,6 +69,7 @@ export function GrantDialog({ scope: fixed, onClose }: { scope: GrantScope | und
         />
       </Field>
       {fixed === undefined && <ScopeField value={scope} onChange={setScope} />}
+      <ExpiryField hint="The access ends then, also in open consoles." value={expiresAt} onChange={setExpiresAt} />
     </FormDialog>
   )
 }

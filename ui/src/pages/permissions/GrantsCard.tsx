@@ -4,6 +4,7 @@ import { useState } from 'react'
 import type { GrantScope } from '../../api/access-queries.ts'
 import { accessQueries } from '../../api/access-queries.ts'
 import { useDenied } from '../../api/can.ts'
+import { Ago } from '../../components/Ago.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
@@ -28,17 +29,18 @@ export function GrantsCard({ scope }: { scope?: GrantScope }) {
         {grants => (
           <SimpleTable
             label="Grants"
-            head={['To', 'Role', 'On', 'Name', '']}
+            head={['To', 'Role', 'On', 'Name', 'Expires', '']}
             empty="No roles are granted here."
             rows={grants
               .filter(({ state }) => scope === undefined || Object.values(scope).includes(state.scope?.id ?? ''))
-              .map(({ id, name, state }) => ({
+              .map(({ id, name, config, state }) => ({
                 key: id,
                 cells: [
                   refText(state.subject),
                   state.role,
                   scopeText(state),
                   name,
+                  config.expiresAt ? <Ago key="expiry" at={config.expiresAt} /> : 'Never',
                   <RowActions
                     key="actions"
                     kind="grants"

@@ -7,6 +7,7 @@ export const PERMISSION_LABELS: Partial<Record<GrantablePermission, string>> = {
   'vms:write': 'Manage VMs',
   'vms:power': 'Start and stop VMs',
   'vms:console': 'Open consoles',
+  'vms:purge': 'Delete for good from the recycle bin',
   'storage:read': 'View storage',
   'volumes:write': 'Manage volumes and images',
   'storage:write': 'Manage pools and erase disks',

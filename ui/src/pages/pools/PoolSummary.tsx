@@ -17,7 +17,7 @@ import { PoolMirrors } from './PoolMirrors.tsx'
 import { PoolProblems } from './PoolProblems.tsx'
 
 function Capacity({ pool: { state } }: { pool: Pool }) {
-  const { usedBytes, availableBytes, capacityBytes, provisionedBytes = 0 } = state
+  const { usedBytes, availableBytes, capacityBytes, provisionedBytes = 0, recycleBinBytes } = state
   if (state.status !== 'online' || capacityBytes === 0)
     return <p className="text-ink-3">Not reported while it is offline.</p>
   return (
@@ -30,6 +30,8 @@ function Capacity({ pool: { state } }: { pool: Pool }) {
       <p className="text-pretty text-ink-2">
         {formatBytes(provisionedBytes)} is provisioned to volumes.
         {provisionedBytes > capacityBytes && ' That is more than its capacity: VMs pause if the pool fills up.'}
+        {recycleBinBytes &&
+          ` The recycle bin uses ${formatBytes(recycleBinBytes)} of the free space, until that is needed.`}
       </p>
     </div>
   )

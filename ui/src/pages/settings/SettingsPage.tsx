@@ -14,6 +14,7 @@ import { PrometheusTab } from './PrometheusTab.tsx'
 import { LdapTab } from './providers/LdapTab.tsx'
 import { SamlTab } from './providers/SamlTab.tsx'
 import { SsoTab } from './providers/SsoTab.tsx'
+import { RecycleBinTab } from './RecycleBinTab.tsx'
 import { SessionsTab } from './SessionsTab.tsx'
 import { SecretsTab } from './secrets/SecretsTab.tsx'
 import { SecurityTab } from './security/SecurityTab.tsx'
@@ -33,6 +34,7 @@ const CONTENT: Record<SettingsTab, ReactNode> = {
   certificate: <CertificateTab />,
   secrets: <SecretsTab />,
   memory: <MemoryTab />,
+  'recycle-bin': <RecycleBinTab />,
   downloads: <DownloadsTab />,
   prometheus: <PrometheusTab />,
 }

@@ -11,6 +11,7 @@ export const SETTINGS_TABS = [
   { id: 'certificate', label: 'Certificate', group: 'Security', words: 'tls ssl https acme' },
   { id: 'secrets', label: 'Secrets', group: 'Security', words: 'key rotation' },
   { id: 'memory', label: 'Memory', group: 'Hosts', words: 'overcommitment limit budget ksm ballooning ram' },
+  { id: 'recycle-bin', label: 'Recycle bin', group: 'Hosts', words: 'undo deletion trash retention' },
   { id: 'downloads', label: 'Downloads', group: 'Connections', words: 'http proxy update feed' },
   { id: 'prometheus', label: 'Prometheus', group: 'Connections', words: 'metrics grafana zabbix' },
 ] as const

@@ -5,6 +5,7 @@ import { FRESH } from '../../plan/check.ts'
 import { PlanDialog } from '../../plan/PlanDialog.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { plural } from '../../util/units.ts'
+import { undoSentence } from '../recycle-bin/undo.ts'
 import { NameList, SkippedNotice } from './NameList.tsx'
 import { deletionPlan, type Related, readRelations, remainingClones } from './relations.ts'
 import { vmApi } from './vm-api.ts'
@@ -14,17 +15,18 @@ type Props = {
   /** How many of the selected cannot be deleted now. */
   skipped?: number
   onClose: () => void
-  onDelete: (deleteVolumes: boolean, related: readonly Related[]) => void
+  onDelete: (deleteVolumes: boolean, related: readonly Related[], isFinal: boolean) => void
 }
 
-function diskHint(disks: number, deleted: boolean): string {
+function diskHint(disks: number, deleted: boolean, isFinal: boolean): string | undefined {
+  if (deleted && !isFinal) return undefined
   if (deleted) return disks === 1 ? 'All data on it will be lost.' : 'All data on them will be lost.'
   return disks === 1
     ? 'It is kept as a volume that another VM can use.'
     : 'They are kept as volumes that other VMs can use.'
 }
 
-/** Shows what depends on VMs before they are deleted; the user has to type the VM's name, or their number. */
+/** Shows what depends on VMs before they are deleted. If that is final, the user has to type the name, or their number. */
 export function DeleteVmsDialog({ vms, skipped = 0, onClose, onDelete }: Props) {
   const [withDisks, setWithDisks] = useState(true)
   const check = useQuery({
@@ -33,6 +35,7 @@ export function DeleteVmsDialog({ vms, skipped = 0, onClose, onDelete }: Props) 
     ...FRESH,
   })
   const related = check.data ?? []
+  const hours = check.data && Math.min(...related.map(({ undoHours = 0 }) => undoHours))
   const [only] = vms
   const single = vms.length === 1 && only !== undefined
   const all = vms.flatMap(vm => vm.config.disks)
@@ -46,14 +49,14 @@ export function DeleteVmsDialog({ vms, skipped = 0, onClose, onDelete }: Props) 
       role="alertdialog"
       onClose={onClose}
       title={single ? `Delete ${only.name}?` : `Delete ${plural(vms.length, 'virtual machine')}?`}
-      description="This cannot be undone."
+      description={hours === undefined ? undefined : undoSentence(hours)}
       check={check}
-      plan={check.data && deletionPlan(check.data)}
-      typeName={single ? only.name : `delete ${vms.length}`}
+      plan={check.data && deletionPlan(related)}
+      {...(hours === 0 && { typeName: single ? only.name : `delete ${vms.length}` })}
       action="Delete"
       reason={isBlocked ? blocked : null}
       danger
-      onSubmit={() => onDelete(withDisks, related)}
+      onSubmit={() => onDelete(withDisks, related, !hours)}
     >
       {!single && <NameList names={vms.map(vm => vm.name)} />}
       <SkippedNotice count={skipped} />
@@ -62,7 +65,7 @@ export function DeleteVmsDialog({ vms, skipped = 0, onClose, onDelete }: Props) 
           checked={withDisks}
           onChange={setWithDisks}
           label={`Also delete ${single ? 'its' : 'their'} ${disks === 1 ? 'disk' : plural(disks, 'disk')}`}
-          hint={isBlocked ? <span className="text-bad">{blocked}.</span> : diskHint(disks, withDisks)}
+          hint={isBlocked ? <span className="text-bad">{blocked}.</span> : diskHint(disks, withDisks, hours === 0)}
         />
       )}
       {attached > 0 && (

@@ -1,6 +1,6 @@
 import { isDeclined, toFailure } from '../../api/errors.ts'
 import { settleAll } from '../../api/losses.ts'
-import { showToast } from '../../stores/toast.ts'
+import { showToast, type ToastAction } from '../../stores/toast.ts'
 import { plural } from '../../util/units.ts'
 
 export type BulkResult = {
@@ -47,8 +47,8 @@ export function describeFailures(failed: BulkResult['failed'], noun = 'VM'): str
 }
 
 /** Reports the result; `what` is the action, and `noun` what it was done to. */
-export function reportBulk({ done, failed }: BulkResult, what: string, noun = 'VM'): void {
-  if (done > 0) showToast({ tone: 'ok', title: `${what}: ${plural(done, noun)}` })
+export function reportBulk({ done, failed }: BulkResult, what: string, noun = 'VM', action?: ToastAction): void {
+  if (done > 0) showToast({ tone: 'ok', title: `${what}: ${plural(done, noun)}`, action })
   if (failed.length === 0) return
   showToast({
     tone: 'bad',

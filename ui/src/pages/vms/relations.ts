@@ -5,6 +5,7 @@ import { askEach, ifSupported } from '../../plan/check.ts'
 import type { Plan, PlanStep } from '../../plan/plan.ts'
 import { succeeded } from '../../plan/remedies.ts'
 import { plural } from '../../util/units.ts'
+import type { Deletion } from '../recycle-bin/undo.ts'
 import { type BulkResult, inBulk } from './bulk.ts'
 import { vmApi } from './vm-api.ts'
 
@@ -51,8 +52,11 @@ export function inDeletionOrder(all: readonly Related[]): Related[][] {
 }
 
 /** Deletes VMs. A source waits until its linked clones are gone, because the service refuses it until then. */
-export async function deleteAll(all: readonly Related[], withDisks: boolean): Promise<BulkResult> {
-  const result: BulkResult = { done: 0, failed: [] }
+export async function deleteAll(
+  all: readonly Related[],
+  withDisks: boolean,
+): Promise<BulkResult & { deletions: Deletion[] }> {
+  const result: BulkResult & { deletions: Deletion[] } = { done: 0, failed: [], deletions: [] }
   const cloneIds = new Set(all.flatMap(({ linkedClones }) => linkedClones.map(({ id }) => id)))
   for (const group of inDeletionOrder(all)) {
     const taskIds: string[] = []
@@ -60,6 +64,7 @@ export async function deleteAll(all: readonly Related[], withDisks: boolean): Pr
       group.map(({ vm }) => vm),
       async ({ id }) => {
         const { taskId } = await vmApi.delete(id, withDisks)
+        result.deletions.push({ id, taskId })
         if (cloneIds.has(id)) taskIds.push(taskId)
       },
     )

@@ -6,12 +6,11 @@ import { useDenied } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
-import { BulkDelete } from '../BulkDelete.tsx'
 import { BulkToPool } from '../BulkToPool.tsx'
-import { inBulk, reportBulk, splitByReason } from '../vms/bulk.ts'
+import { reportBulk, splitByReason } from '../vms/bulk.ts'
 import { useHasOtherPools } from '../vms/MoveToPool.tsx'
+import { DeleteVolumes } from './DeleteVolumes.tsx'
 import { moveVolumes } from './move-volumes.ts'
-import { volumeApi } from './volume-api.ts'
 import { poolsForAll, whyNotDelete, whyNotMove } from './volume-rules.ts'
 
 /** Actions for the selected volumes. The dialogs say how many of them are skipped. */
@@ -27,13 +26,6 @@ export function VolumeBulkActions({ selected, clear }: { selected: Volume[]; cle
   const move = useAction({
     title: 'Move volumes',
     run: async (poolId: string) => reportBulk(await moveVolumes(movable.able, poolId), 'Moving', 'volume'),
-    refresh,
-    onSuccess: clear,
-  })
-  const remove = useAction({
-    title: 'Delete volumes',
-    run: async () =>
-      reportBulk(await inBulk(deletable.able, volume => volumeApi.delete(volume.id)), 'Deleting', 'volume'),
     refresh,
     onSuccess: clear,
   })
@@ -53,7 +45,6 @@ export function VolumeBulkActions({ selected, clear }: { selected: Volume[]; cle
       <Button
         variant="danger-ghost"
         icon={<Trash2 />}
-        busy={remove.isPending}
         disabledReason={deletable.why}
         onClick={() => setAsked('delete')}
       >
@@ -72,15 +63,7 @@ export function VolumeBulkActions({ selected, clear }: { selected: Volume[]; cle
         />
       )}
       {asked === 'delete' && (
-        <BulkDelete
-          noun="volume"
-          message="All data on them will be lost. This cannot be undone."
-          names={deletable.able.map(({ name }) => name)}
-          skipped={deletable.skipped}
-          typed
-          onClose={close}
-          onDelete={() => remove.mutate()}
-        />
+        <DeleteVolumes volumes={deletable.able} skipped={deletable.skipped} onClose={close} onDone={clear} />
       )}
     </>
   )

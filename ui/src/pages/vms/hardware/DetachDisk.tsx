@@ -3,6 +3,7 @@ import type { Vm, Volume } from '../../../../../mgmt/api-types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
+import { undoingAll, undoSentence, useUndoHours } from '../../recycle-bin/undo.ts'
 import { type VmDisk, vmApi } from '../vm-api.ts'
 
 type Props = { vm: Vm; disk: VmDisk; volume: Volume | undefined; onClose: () => void }
@@ -11,10 +12,12 @@ type Props = { vm: Vm; disk: VmDisk; volume: Volume | undefined; onClose: () => 
 export function DetachDisk({ vm, disk, volume, onClose }: Props) {
   const [fate, setFate] = useState<'keep' | 'delete'>(disk.removal === 'delete-volume' ? 'delete' : 'keep')
   const name = volume?.name ?? 'the disk'
+  const hours = useUndoHours([vm]) ?? 0
   const detach = useAction({
     title: `Detach ${name}`,
     run: () => vmApi.removeDisk(vm.id, disk.id, fate === 'delete'),
     done: fate === 'delete' ? `Detaching and deleting ${name}` : `Detaching ${name}`,
+    undo: ({ taskId }) => fate === 'delete' && hours > 0 && undoingAll([{ id: disk.volumeId, taskId }]),
     refresh: [['vms'], ['volumes'], ['tasks']],
     onSuccess: onClose,
     quiet: true,
@@ -45,7 +48,11 @@ export function DetachDisk({ vm, disk, volume, onClose }: Props) {
             label: 'Keep it',
             description: 'It remains under Storage → Volumes and can be attached again.',
           },
-          { value: 'delete', label: 'Delete it', description: 'All data on it will be lost.' },
+          {
+            value: 'delete',
+            label: 'Delete it',
+            description: hours > 0 ? undoSentence(hours) : 'All data on it will be lost.',
+          },
         ]}
       />
     </FormDialog>

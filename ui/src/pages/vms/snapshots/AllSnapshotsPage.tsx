@@ -2,7 +2,6 @@ import { useQuery } from '@tanstack/react-query'
 import { Camera, Trash2 } from 'lucide-react'
 import type { SnapshotOfVm } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
-import { queries } from '../../../api/queries.ts'
 import { searchQueries } from '../../../api/search-queries.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { Link } from '../../../components/Link.tsx'
@@ -16,12 +15,6 @@ import { RowButton } from '../../../ui/RowButton.tsx'
 import { paths } from '../../../util/paths.ts'
 import { formatBytes } from '../../../util/units.ts'
 import { useDeleteSnapshot } from './useDeleteSnapshot.ts'
-
-/** Sizes are read from the files of a VM, so only for the rows that are shown. */
-function Size({ snapshot: { id, vmId } }: { snapshot: SnapshotOfVm }) {
-  const { data } = useQuery({ ...queries.snapshots(vmId), retry: false })
-  return formatBytes(data?.items.find(each => each.id === id)?.state.sizeBytes)
-}
 
 function Delete({ snapshot }: { snapshot: SnapshotOfVm }) {
   const denied = useDenied('vms:write')
@@ -63,7 +56,20 @@ const COLUMNS: readonly Column<SnapshotOfVm>[] = [
     width: '6rem',
     align: 'right',
     from: 'md',
-    cell: snapshot => <Size snapshot={snapshot} />,
+    search: false,
+    value: snapshot => snapshot.sizeBytes ?? 0,
+    cell: snapshot => formatBytes(snapshot.sizeBytes),
+  },
+  {
+    id: 'expires',
+    header: 'Expires',
+    width: '8rem',
+    from: 'md',
+    align: 'right',
+    search: false,
+    value: ({ expiresAt }) => (expiresAt ? Date.parse(expiresAt) : Infinity),
+    exported: ({ expiresAt = '' }) => expiresAt,
+    cell: ({ expiresAt }) => (expiresAt ? <Ago at={expiresAt} /> : 'Never'),
   },
   {
     id: 'taken',

@@ -1,12 +1,13 @@
 import { useState } from 'react'
 import type { Snapshot, Vm } from '../../../../../mgmt/api-types.ts'
-import { nameBeforeRevert } from '../../../../../mgmt/src/vms/snapshots/snapshot-name.rules.ts'
+import { api } from '../../../api/client.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
+import { succeeded } from '../../../plan/remedies.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
-import { Field } from '../../../ui/Field.tsx'
-import { Input } from '../../../ui/Input.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
+import { plural } from '../../../util/units.ts'
+import { undoing, useUndoHours } from '../../recycle-bin/undo.ts'
 import { isOn } from '../vm-state.ts'
 import { snapshotApi } from './snapshot-api.ts'
 
@@ -16,28 +17,37 @@ function consequence(vm: Vm, resumes: boolean): string {
   return isOn(vm) ? 'The VM is stopped and started again.' : 'The VM stays off.'
 }
 
-type Props = { vm: Vm; snapshot: Snapshot; snapshots: readonly Snapshot[]; onClose: () => void }
+const keptFor = (hours: number | undefined) =>
+  hours ? `Reverting to it undoes this. It expires after ${plural(hours, 'hour')}, unless you rename it.` : undefined
+
+/** Returns to the snapshot that the revert of this task has taken. */
+async function revertBack(vmId: string, taskId: string): Promise<void> {
+  await succeeded(taskId)
+  const { items } = await api('GET', '/vms/{id}/snapshots', { params: { id: vmId }, query: { limit: 1000 } })
+  const before = items.findLast(({ config }) => config.undoesRevert)
+  if (before === undefined) throw new Error('The snapshot of the former state has been deleted.')
+  await succeeded((await snapshotApi.revert(vmId, before.id, {})).taskId)
+}
+
+type Props = { vm: Vm; snapshot: Snapshot; onClose: () => void }
 
 /** Asks before the current state is replaced, and keeps that unless the user discards it. */
-export function RevertSnapshot({ vm, snapshot, snapshots, onClose }: Props) {
+export function RevertSnapshot({ vm, snapshot, onClose }: Props) {
   const [saves, setSaves] = useState(true)
-  const [name, setName] = useState(() =>
-    nameBeforeRevert(
-      snapshot.name,
-      snapshots.map(each => each.name),
-    ),
-  )
+  const hours = useUndoHours([vm])
   const [wantsMemory, setWantsMemory] = useState(true)
   const { memory } = snapshot.config
   const { memoryProblem, warnings = [] } = snapshot.state
   const resumes = memory && wantsMemory && memoryProblem === undefined
   const request = {
-    ...(saves ? { saveAs: name } : { discardCurrentState: true }),
+    ...(!saves && { discardCurrentState: true }),
     ...(memory && !resumes && { withoutMemory: true }),
   }
   const revert = useAction({
     title: `Revert ${vm.name}`,
     run: () => snapshotApi.revert(vm.id, snapshot.id, request),
+    done: `Reverting ${vm.name}`,
+    undo: ({ taskId }) => saves && Boolean(hours) && undoing(() => revertBack(vm.id, taskId)),
     refresh: [['vms'], ['tasks']],
     onSuccess: onClose,
     quiet: true,
@@ -50,7 +60,6 @@ export function RevertSnapshot({ vm, snapshot, snapshots, onClose }: Props) {
       title={`Revert to ${snapshot.name}?`}
       description={`Disks and hardware settings are reverted to that state. ${consequence(vm, resumes)}`}
       action={request.withoutMemory ? 'Revert without memory' : 'Revert'}
-      reason={saves && name.trim() === '' ? 'Enter a name for the new snapshot first' : null}
       danger
       submit={revert}
     >
@@ -69,15 +78,10 @@ export function RevertSnapshot({ vm, snapshot, snapshots, onClose }: Props) {
       )}
       <Checkbox
         label="Take a snapshot of the current state first"
-        hint={saves ? undefined : 'Everything written since the last snapshot will be lost.'}
+        hint={saves ? keptFor(hours) : 'Everything written since the last snapshot will be lost.'}
         checked={saves}
         onChange={setSaves}
       />
-      {saves && (
-        <Field label="Name of the new snapshot">
-          <Input value={name} maxLength={100} onChange={event => setName(event.target.value)} />
-        </Field>
-      )}
     </FormDialog>
   )
 }

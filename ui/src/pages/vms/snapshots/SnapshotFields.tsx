@@ -1,4 +1,5 @@
 import type { SnapshotCreate } from '../../../../../mgmt/api-types.ts'
+import { ExpiryField } from '../../../components/ExpiryField.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input, TextArea } from '../../../ui/Input.tsx'
@@ -10,6 +11,8 @@ type Props = {
   isOn: boolean
   errors?: Record<string, string>
 }
+
+export const DELETED_THEN = 'It is deleted then. The VM keeps its current state.'
 
 /** Name, notes and contents of a new snapshot. */
 export function SnapshotFields({ draft, onChange, isOn, errors = {} }: Props) {
@@ -27,6 +30,11 @@ export function SnapshotFields({ draft, onChange, isOn, errors = {} }: Props) {
       <Field label="Notes" error={errors.description}>
         <TextArea rows={3} value={draft.description} onChange={event => set({ description: event.target.value })} />
       </Field>
+      <ExpiryField
+        hint={DELETED_THEN}
+        value={draft.expiresAt ?? null}
+        onChange={at => set({ expiresAt: at ?? undefined })}
+      />
       {isOn && (
         <>
           <Checkbox

@@ -51,6 +51,12 @@ function SnapshotRow({ vm, snapshot, onOpen }: { vm: Vm; snapshot: Snapshot; onO
         {config.description && <p className="text-pretty whitespace-pre-wrap text-ink-2">{config.description}</p>}
         <p className="text-xs text-ink-3">
           <Ago at={snapshot.createdAt} /> · {formatBytes(state.sizeBytes)}
+          {config.expiresAt && (
+            <>
+              {' · expires '}
+              <Ago at={config.expiresAt} />
+            </>
+          )}
         </p>
       </div>
       <IconButton
@@ -157,9 +163,7 @@ export function SnapshotsTab({ vm }: { vm: Vm }) {
       {panel?.kind === 'edit' && <EditSnapshot vm={vm} snapshot={panel.snapshot} onClose={close} />}
       {panel?.kind === 'clone' && <CloneVm vm={vm} snapshot={panel.snapshot} onClose={close} />}
       {panel?.kind === 'disk' && <CloneDisk snapshot={panel.snapshot} onClose={close} />}
-      {panel?.kind === 'revert' && (
-        <RevertSnapshot vm={vm} snapshot={panel.snapshot} snapshots={query.data?.items ?? []} onClose={close} />
-      )}
+      {panel?.kind === 'revert' && <RevertSnapshot vm={vm} snapshot={panel.snapshot} onClose={close} />}
     </div>
   )
 }
