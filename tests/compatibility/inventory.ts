@@ -106,6 +106,8 @@ export async function inventoryOf(api: ApiClient, offered: OpenApi): Promise<Inv
   return inventory
 }
 
+const ADMINISTRATOR = '00000000-0000-7000-8000-000000000107'
+
 /**
  * Where `found` lacks something of `expected`, or has another value. It may have more. With `newFields`, `expected`
  * comes from a later version, whose added fields need not be found; resources and items of arrays must be.
@@ -115,6 +117,9 @@ export function losses(expected: Inventory, found: Inventory, { newFields = fals
     const differs = [`${at}: was ${JSON.stringify(a)}, is ${JSON.stringify(b)}`]
     if (typeof a !== 'object' || a === null) return a === b ? [] : differs
     if (typeof b !== 'object' || b === null) return differs
+    // Administrators get each permission that a version adds.
+    if (at === `/roles/${ADMINISTRATOR}.config.permissions`)
+      return newFields || Object.values(a).every(each => Object.values(b).includes(each)) ? [] : differs
     if (Array.isArray(a) && a.length !== (b as unknown[]).length) return differs
     return Object.entries(a)
       .filter(([key]) => !newFields || key in b)

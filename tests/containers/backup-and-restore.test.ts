@@ -81,6 +81,14 @@ function backupAndRestoreStage(context: StageContext): void {
     await context.api.change('DELETE', '/api/v1/security-groups/closed')
   })
 
+  it('undoes the deletion of the VM', async () => {
+    await context.act(vm.id, 'stop')
+    await backups.done(context.api.change('DELETE', `/api/v1/vms/${vm.id}`))
+    await backups.done(backups.post('/deleted-items/shop/actions/restore', {}))
+    await context.act(vm.id, 'start')
+    expect(await noteOf(vm)).toContain('second')
+  })
+
   it('replaces the deleted VM with a standby VM, which follows the newest backup', async () => {
     await backups.removeVm(vm.id)
     await backups.post('/standby-vms', { name: 'shop', backupTargetId: backups.targetId, sourceVmId: vm.id })

@@ -4,6 +4,7 @@ import type { Network } from '../../mgmt/src/network/network.schema.ts'
 import type { Image } from '../../mgmt/src/storage/storage.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
 import type { Visitor } from '../lib/browser.ts'
+import { emptyBin } from '../lib/recycle-bin.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import type { Machine } from './machine.ts'
@@ -97,9 +98,13 @@ export class StageContext {
     await taskDone(this.api, accepted, this.taskMs)
   }
 
+  readonly emptyBin = () => emptyBin(this.api, this.taskMs)
+
+  /** For good, so that its files are gone. */
   async deleteVm(vmId: string): Promise<void> {
     const accepted = await this.api.change<{ taskId: string }>('DELETE', `/api/v1/vms/${vmId}`)
     await taskDone(this.api, accepted, this.taskMs)
+    await this.emptyBin()
   }
 
   /** Also deletes the volumes that were only attached to it. */
@@ -108,6 +113,7 @@ export class StageContext {
     await this.deleteVm(vmId)
     for (const { volumeId } of disks.filter(disk => disk.attached))
       await taskDone(this.api, await this.api.change('DELETE', `/api/v1/volumes/${volumeId}`), this.taskMs)
+    await this.emptyBin()
   }
 
   /** Waits until both the API and libvirt report this power state for the VM. */
@@ -125,8 +131,9 @@ export class StageContext {
     expect(await this.virsh(`domstate ${vm.id}`)).toBe(words[power])
   }
 
-  /** Files of the pool, as paths below /srv/local. */
+  /** Files of the pool once the recycle bin is purged, as paths below /srv/local. */
   async poolFiles(): Promise<string[]> {
+    await this.emptyBin()
     const listing = await this.run('cd /srv/local && find images volumes uploads -type f')
     return listing === '' ? [] : listing.split(/\s+/).sort()
   }

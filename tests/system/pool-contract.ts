@@ -31,7 +31,7 @@ export function poolContract(context: StageContext, { name, hasThick, stored }: 
     await done(context.api.post('/api/v1/volumes', { poolId: (await pool(name)).id, ...body }))
   const move = async (id: string, to: string) =>
     await context.api.post<Accepted>(`${path(id)}/actions/move`, { poolId: (await pool(to)).id })
-  const remove = (id: string) => done(context.api.change('DELETE', path(id)))
+  const remove = (id: string) => done(context.api.change('DELETE', path(id))).then(context.emptyBin)
   let first = ''
 
   it('has a volume from an image, which keeps its content when it is grown, cloned and moved away', async () => {

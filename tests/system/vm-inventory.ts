@@ -62,6 +62,7 @@ export async function takeInventory(
   for (const { name, state } of volumes) if (state.attachedTo === null) wrong.push(`no VM has the volume ${name}`)
   if (wrong.length > 0) return { wrong }
 
+  await context.emptyBin()
   const defined = (await context.virsh('list --all --name')).split('\n').filter(Boolean)
   if (!isDeepStrictEqual(defined.sort(), vms.map(({ name }) => name).sort())) wrong.push(`libvirt has ${defined}`)
   const tools = await context.run('pgrep -l "qemu-img|qemu-io|qemu-nbd" || true')

@@ -49,6 +49,7 @@ const SKIPPED: [RegExp, reason: string][] = [
   ],
   [/^\/vms\/actions\b/, 'it needs a file to import'],
   [/^(copyBackups|deleteVolume)$/, 'it needs a second target, or a volume without a VM'],
+  [/^\/deleted-items\b/, 'it needs something deleted; bin.app.test.ts has the losses of an undo'],
   [/^receive/, 'only hosts send it'],
   [/SnapshotSchedule$/, 'it would change the VMs by the clock'],
   [/^deleteSecurityGroup$/, 'a group with members is refused in any case'],

@@ -11,6 +11,7 @@ export function deletionsStage({ lqx, refusal, vm, snapshotsOf, fill, expectFill
     await lqx('vm disk add scratch --volume archive')
     const own = await volumeOf('scratch')
     await lqx('vm delete scratch --yes')
+    await lqx('recycle-bin purge scratch --yes')
     await expectFilled('archive', 7)
     expect((await hosts.first.sh('ls /srv/local/volumes')).output).not.toContain(own)
   })

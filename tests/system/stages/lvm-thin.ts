@@ -102,6 +102,7 @@ export function lvmThinStage(context: StageContext): void {
       const clone = await context.run(`ls /dev/limiquantix-*/${made.resourceId}.1.raw`)
       expect(await context.run(`head -c 4194304 ${clone.trim()} | sha256sum`)).toContain(before)
       await done(context.api.change<{ taskId: string }>('DELETE', `/api/v1/volumes/${made.resourceId}`))
+      await context.emptyBin()
     }, 600_000)
 
     it('takes over a volume that was created with LVM, with its content', async () => {

@@ -6,6 +6,7 @@ import type { Pool, Volume } from '../../../mgmt/src/storage/storage.schema.ts'
 import { mountPointOf } from '../../../mgmt/src/storage/types/mount-point.ts'
 import type { SnapshotList } from '../../../mgmt/src/vms/snapshots/snapshot.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
+import { emptyBin } from '../../lib/recycle-bin.ts'
 import { taskDone, taskEnd } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
@@ -158,6 +159,7 @@ export function migratingSnapshotsStage(hosts: ThreeHosts): void {
       expect(await readOnHost(hosts.machineOf(BRAVO))).toBe('three one two three')
 
       await done(hosts.api.change('DELETE', `/api/v1/vms/${vm.id}?deleteVolumes=true`))
+      await emptyBin(hosts.api)
       await expectNothingOn(hosts.first, directory)
       const removal = await hosts.api.change<Accepted | undefined>('DELETE', `/api/v1/pools/${pool.id}`)
       if (removal?.taskId !== undefined) await taskDone(hosts.api, removal, BUSY_MS)

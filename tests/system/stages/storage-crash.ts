@@ -70,7 +70,10 @@ export function storageCrashStage(context: StageContext): void {
     }
     const move = async (id: string, to: string) =>
       await context.api.post<Accepted>(`/api/v1/volumes/${id}/actions/move`, { poolId: await poolId(to) })
-    const remove = async (id: string) => await done(context.api.change<Accepted>('DELETE', `/api/v1/volumes/${id}`))
+    const remove = async (id: string) => {
+      await done(context.api.change<Accepted>('DELETE', `/api/v1/volumes/${id}`))
+      await context.emptyBin()
+    }
     const untilOneCopy = async (id: string) => {
       const find = `lvs --noheadings -o lv_name | grep ${id}; find /srv/local/volumes -type f -name '${id}*'`
       const copies = async () => (await context.run(find)).split('\n').filter(line => line !== '')
@@ -132,8 +135,11 @@ export function storageCrashStage(context: StageContext): void {
       await until('it is gone', async () => (await count()) === 0, { deadlineMs: TASK_MS })
       const { taskId, resourceId } = await context.api.post<Accepted>('/api/v1/volumes', body)
       await taskDone(context.api, { taskId }, TASK_MS)
-      await killWhile(runs('lvm lvremove'), () => context.api.change('DELETE', `/api/v1/volumes/${resourceId}`))
-      await until('it is gone', async () => (await count()) === 0, { deadlineMs: TASK_MS })
+      await done(context.api.change<Accepted>('DELETE', `/api/v1/volumes/${resourceId}`))
+      await killWhile(runs('lvm lvremove'), () => context.api.change('DELETE', `/api/v1/deleted-items/${body.name}`))
+      const isGone = async () => (await context.api.call('GET', `/api/v1/deleted-items/${body.name}`)).status === 404
+      await until('it is gone', isGone, { deadlineMs: TASK_MS })
+      expect(await count()).toBe(0)
       expect(await context.run("lvs --noheadings -o lv_name | grep -c '\\.raw' || true")).toBe('0')
     }, 900_000)
 
