@@ -105,6 +105,8 @@ export async function planVolume(
       await records.update(vm.id, { config }, vm.revision, { together: step })
       for (const line of differences) task.log(line)
       await volumes.committed()
+      // After a boot of the host, a volume on Ceph has no device yet.
+      if (isPlugged) await tools.storage.layers.ensurePermanentName(resourceId)
       const plug = { kind: 'plugDisk', diskId: disk.id, ifTakenBack: 'keep-volume' } as const
       await runSteps(tools, vm.id, [...(isPlugged ? [plug] : []), { kind: 'define' }], task)
       await observer.refresh(vm.id)
