@@ -64,9 +64,7 @@ export function createRoleService(core: Pick<Core, 'store' | 'hostStore' | 'host
     // All hosts use these, so any of them can own them.
     const files = leftInSharedPools(all, hostId, heirId).filter(each => each.kind === imageKind.name || isInBin(each))
     const passing = [...files, ...deletedItemsWith(all, files, heirId)]
-    const own = recordsOfHost(all, hostId).filter(
-      record => !isInBin(record) && !passing.some(({ id }) => id === record.id),
-    )
+    const own = recordsOfHost(all, hostId).filter(record => !passing.some(({ id }) => id === record.id))
     const reasons = [...whyNotWitness(member.name, own), ...(await whyBusy(member.name))]
     if (reasons.length > 0) throw new ApiError('illegal_state', reasons.join(' '))
     const passed = putsOf([...inheritedFrom(all, hostId, heirId), ...passing])

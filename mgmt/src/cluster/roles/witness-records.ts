@@ -3,13 +3,14 @@ import { vmKind } from '../../model/vms/vm.kind.ts'
 import { networkKind } from '../../network/network.kind.ts'
 import { imageKind, poolKind, volumeKind } from '../../storage/storage.kind.ts'
 import { isForAll } from '../records/shared-records.ts'
+import { isInBin } from '../records/shared-volumes.ts'
 
 /** Names in a message. */
 const MOST = 5
 
 /** Whether a resource of a host is one that a witness cannot have. Every host has a pool and networks built in. */
 function isWorkload(record: RawRecord): boolean {
-  if (isForAll(record)) return false
+  if (isForAll(record) || isInBin(record)) return false
   if (record.kind === poolKind.name) return configOf(poolKind, record.value)?.source !== undefined
   if (record.kind === networkKind.name) return configOf(networkKind, record.value)?.builtIn === false
   return [vmKind, volumeKind, imageKind].some(({ name }) => name === record.kind)
