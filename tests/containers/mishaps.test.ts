@@ -144,7 +144,7 @@ onContainers('mishaps', { name: 'mishaps', tolerated: [...FENCING_FAULTS, FLOWS_
       await page.goto('/volumes')
       await page.getByRole('checkbox', { name: /spare/ }).check()
       await page.getByRole('button', { name: 'Delete', exact: true }).click()
-      await page.getByRole('alertdialog').getByRole('textbox').fill('delete 1')
+      await page.getByRole('alertdialog').getByText('You can undo this').waitFor()
       await page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click()
       await until(
         'there is space',

@@ -9,6 +9,7 @@ import { guestImage } from '../system/guest-images.ts'
 import { poolRequests } from '../system/pool-requests.ts'
 import { probesOf } from '../system/probes.ts'
 import { undoStage } from '../system/stages/recycle-bin.ts'
+import { lqxOn } from './lab/lqx.ts'
 import { startNfs } from './lab/nfs.ts'
 import { onContainer } from './lab/suite.ts'
 
@@ -81,7 +82,8 @@ function terraformStage(context: StageContext): void {
         expect(await tofu.apply()).toContain('1 added')
         await tofu.destroy()
       }
-      expect(await context.run('lqx recycle-bin list')).toMatch(/ web +vm /)
+      const lqx = await lqxOn(context.machine)
+      expect(await lqx('recycle-bin list')).toMatch(/ web +vm /)
     })
   })
 }

@@ -134,9 +134,9 @@ describe('a virtual machine from beginning to end', () => {
     await page.getByRole('button', { name: 'Close tasks' }).click()
   })
 
-  it('is deleted when its name is typed, with its disk', async () => {
+  it('is deleted with its disk', async () => {
     const { page } = at.visitor
-    await deleteInBrowser(page, 'web-1')
+    await deleteInBrowser(page)
     await until('web-1 is gone', async () => (await vm()) === undefined)
     const { items } = await at.api.get<{ items: unknown[] }>('/api/v1/volumes')
     expect(items).toEqual([])
@@ -281,19 +281,19 @@ describe('a list of many virtual machines', () => {
     for (const vm of two) await stateInList(page, vm.name, 'Running')
   })
 
-  it('deletes several only when their number is typed', async () => {
+  it('deletes several, and brings them back with Undo', async () => {
     const { page } = at.visitor
     await page.goto('/vms?power=off')
     const before = await list()
     const two = before.filter(vm => vm.state.power === 'off').slice(0, 2)
     for (const vm of two) await page.getByRole('checkbox', { name: `Select ${vm.name}`, exact: true }).click()
     await page.getByRole('region', { name: 'Selected rows' }).getByRole('button', { name: 'Delete' }).click()
-    const dialog = page.getByRole('alertdialog')
-    const button = dialog.getByRole('button', { name: 'Delete' })
-    expect(await button.getAttribute('aria-disabled')).toBe('true')
-    await dialog.getByRole('textbox').fill('delete 2')
-    await button.click()
+    await page.getByRole('alertdialog').getByText('You can undo this').waitFor()
+    await confirmInBrowser(page, 'Delete')
     await until('both are gone', async () => (await list()).length === before.length - 2)
+    await page.getByRole('button', { name: 'Undo' }).click()
+    await page.getByText('Undone').waitFor()
+    expect((await list()).map(({ id }) => id)).toEqual(before.map(({ id }) => id))
   })
 
   it('is put into folders with the mouse', async () => {

@@ -121,7 +121,6 @@ it('a VM shows its source and what leads to it, also before it is deleted, and i
   await actInBrowser(page, 'Delete…')
   await question().getByText('Floating IP 203.0.113.11').waitFor()
   await look('delete a VM')
-  await question().getByRole('textbox').fill(`${SHOP}-9`)
   await confirmInBrowser(page, 'Delete')
   await expect.poll(vms).toHaveLength(9)
 
@@ -135,6 +134,7 @@ it('a VM shows its source and what leads to it, also before it is deleted, and i
 
 it('a template names its clones before its name is typed, and is deleted together with them', async () => {
   const { page } = at.visitor
+  await at.api.change('PUT', '/api/v1/settings/recycle-bin', { hours: 0 })
   await page.goto(`/vms/${(await vms())[0]?.id}`)
   await page.getByText('Linked clones', { exact: true }).scrollIntoViewIfNeeded()
   await look('template')

@@ -82,7 +82,7 @@ describe('storage pools', () => {
     await row('busy-disk-1-clone').getByText('3 GiB').waitFor()
     await actOnRow(page, 'busy-disk-1-clone', 'Delete')
     const question = page.getByRole('alertdialog')
-    await question.getByRole('textbox').fill('busy-disk-1-clone')
+    await question.getByText('You can undo this').waitFor()
     await question.getByRole('button', { name: 'Delete' }).click()
     await row('busy-disk-1-clone').waitFor({ state: 'detached' })
   })

@@ -158,14 +158,11 @@ export async function actOnRow(page: Page, name: string, action: string): Promis
   await page.getByRole('menuitem', { name: action, exact: true }).click()
 }
 
-/** Deletes the VM of the open page by typing its name; the list of VMs is open then. */
-export async function deleteInBrowser(page: Page, name: string): Promise<void> {
+/** Deletes the VM of the open page; the list of VMs is open then. */
+export async function deleteInBrowser(page: Page): Promise<void> {
   await actInBrowser(page, 'Delete…')
-  const dialog = page.getByRole('alertdialog')
-  const button = dialog.getByRole('button', { name: 'Delete' })
-  if ((await button.getAttribute('aria-disabled')) !== 'true') throw new Error('the deletion is not confirmed by name')
-  await dialog.getByRole('textbox').fill(name)
-  await button.click()
+  await page.getByRole('alertdialog').getByText('You can undo this').waitFor()
+  await confirmInBrowser(page, 'Delete')
   await page.getByRole('heading', { level: 1, name: 'Virtual machines' }).waitFor()
 }
 

@@ -126,7 +126,6 @@ export function firstSiteStage(context: StageContext): void {
     await page.getByRole('button', { name: 'Restore…' }).first().click()
     await page.getByText('In place', { exact: true }).click()
     await click('Restore')
-    await page.getByRole('alertdialog').getByRole('textbox').fill('web')
     await click('Overwrite')
     await page.getByText('Restoring web', { exact: true }).waitFor()
     await untilTasksSucceed()

@@ -58,7 +58,7 @@ export function grubStage(context: StageContext): void {
       await context.act(vm.id, 'stop')
       await context.expectPower(vm, 'off')
       await page.goto(`/vms/${vm.id}`)
-      await deleteInBrowser(page, 'rescue')
+      await deleteInBrowser(page)
       await until(
         'the VM is gone',
         async () => (await context.api.call('GET', `/api/v1/vms/${vm.id}`)).status === 404,

@@ -34,7 +34,7 @@ it('a member of a project has only the pages of projects, and no empty group', (
   expect(sidebarOf(member)).toEqual({
     Alerts: ['Alerts'],
     Activity: ['Tasks'],
-    'Virtual machines': ['Virtual machines', 'Snapshots'],
+    'Virtual machines': ['Virtual machines', 'Snapshots', 'Recycle bin'],
     Storage: ['Volumes', 'Images'],
     Networking: ['Networks', 'Security groups'],
   })

@@ -3,9 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { keyOf } from '../../core/kinds/keys.ts'
+import { openKind } from '../../core/kinds/kind-store.ts'
 import { newId } from '../../core/lib/id.ts'
 import { migrationRecord, snapshotStateRecord } from '../../model/vms/migration.kind.ts'
-import { storageRecords } from '../../storage/storage.store.ts'
+import { poolKind } from '../../storage/storage.kind.ts'
 import { cephStore } from '../../storage/types/ceph/ceph.store.ts'
 import { clusterTools } from '../../testing/etcd.ts'
 import { recordKey } from '../../testing/keys.ts'
@@ -33,8 +34,8 @@ async function addPool({ local }: LocalHost, name: string): Promise<string> {
   const { store, hostStore, hostId, log } = local
   const place = { monitors: ['192.0.2.7'], user: 'vms', pool: name }
   const config = { type: 'directory' as const, shared: true, source: { type: 'ceph' as const, ...place } }
-  const records = storageRecords({ store, hostStore, log, owns: record => record.hostId === hostId })
-  const { id } = await records.pools.create({ name, config, phase: 'ready', hostId })
+  const pools = openKind({ store, hostStore, log, owns: record => record.hostId === hostId }, poolKind)
+  const { id } = await pools.create({ name, config, phase: 'ready', hostId })
   await cephStore(store).put(id, { ...place, key: `key of ${name}` })
   return id
 }

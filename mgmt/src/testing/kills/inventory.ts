@@ -79,7 +79,9 @@ export async function takeInventory(directory: string, report: Report): Promise<
   for (const { config } of snapshots) if (config.forClones) wrong.push(`${config.title} is not settled`)
   const ids = new Set([...vms, ...volumes, ...snapshots, ...images, ...uploads, ...all('pools')].map(({ id }) => id))
   for (const { key, value } of report.records) {
-    const owner = key.startsWith('names/') ? String(value) : /^settings\/layout-of-vm-(.*)/.exec(key)?.[1]
+    const owner = key.startsWith('names/')
+      ? String(value)
+      : /^(?:settings\/layout-of-vm-|snapshot-sizes\/)(.*)/.exec(key)?.[1]
     const isOurs = owner === undefined ? known.has(key.split('/')[0] ?? '') : ids.has(owner)
     if (!isOurs) wrong.push(`a record is left: ${key}`)
   }

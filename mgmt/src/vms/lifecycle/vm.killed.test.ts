@@ -31,6 +31,8 @@ function killableService() {
   const options: TestVmsOptions = {
     core: { ...core, store },
     laterStore: core.store,
+    // The walk interrupts deletions into the recycle bin.
+    withoutBin: true,
     wrapDriver: driver => death.killable(driver, READS_OF_VMS),
     wrapPool: pool => ({
       ...death.killable(pool, READS_OF_FILES),

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { VmClone } from '../../model/vms/vm.schema.ts'
 import { BY } from '../../testing/vms.ts'
-import { deleteVm, expectSnapshots, expectTidy, othersOf } from '../../testing/walk/checks.ts'
+import { expectSnapshots, expectTidy, othersOf } from '../../testing/walk/checks.ts'
 import { WalkCluster } from '../../testing/walk/cluster.ts'
 import { OPERATIONS } from '../../testing/walk/operations.ts'
 import { WalkVm } from '../../testing/walk/vm.ts'
@@ -83,7 +83,8 @@ test('firmware states from before the update are replicated, and equal ones once
   await vm.deleteSnapshot('one')
   await (await failOver(vm)).boot()
   await expectSnapshots(vm)
-  await deleteVm(vm)
+  await vm.setPower('off')
+  await vm.done(vm.service.remove(vm.id, true, BY, { isFinal: true }))
   expect(await stored.ids()).toEqual([])
 })
 

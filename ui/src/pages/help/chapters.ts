@@ -35,6 +35,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'memory',
       'passthrough',
       'protections',
+      'recycle-bin',
       'snapshots',
       'schedules',
       'clones',
