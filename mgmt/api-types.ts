@@ -178,6 +178,9 @@ export type AffectedVm = {
   reason: string | null
 }
 
+/** `silent`: it is connected, but has not replied. `absent`: none runs in the guest */
+export type AgentStatus = 'responding' | 'silent' | 'absent'
+
 export type Alert = {
   /** identifies the problem; the same each time it recurs */
   id: string
@@ -227,7 +230,7 @@ export type AlertRuleConfig = {
   enabled: boolean
   severity: Severity
   target: 'hosts' | 'vms' | 'pools'
-  metric: 'cpuPercent' | 'cpuWaitPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'memoryWaitPercent' | 'swapInBytesPerSecond' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'diskWaitPercent' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'pressurePercent' | 'usedPercent' | 'usedBytes' | 'freeBytes' | 'provisionedPercent' | 'untilFullDays'
+  metric: 'cpuPercent' | 'cpuWaitPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'memoryWaitPercent' | 'swapInBytesPerSecond' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'diskWaitPercent' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'pressurePercent' | 'fileSystemPercent' | 'clockOffsetSeconds' | 'agentRespondingPercent' | 'usedPercent' | 'usedBytes' | 'freeBytes' | 'provisionedPercent' | 'untilFullDays'
   comparison: 'above' | 'below'
   /** in the unit that the name of the metric ends in */
   threshold: number
@@ -246,7 +249,7 @@ export type AlertRuleCreate = {
   enabled?: boolean | undefined
   severity?: Severity | undefined
   target: 'hosts' | 'vms' | 'pools'
-  metric: 'cpuPercent' | 'cpuWaitPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'memoryWaitPercent' | 'swapInBytesPerSecond' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'diskWaitPercent' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'pressurePercent' | 'usedPercent' | 'usedBytes' | 'freeBytes' | 'provisionedPercent' | 'untilFullDays'
+  metric: 'cpuPercent' | 'cpuWaitPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'memoryWaitPercent' | 'swapInBytesPerSecond' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'diskWaitPercent' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'pressurePercent' | 'fileSystemPercent' | 'clockOffsetSeconds' | 'agentRespondingPercent' | 'usedPercent' | 'usedBytes' | 'freeBytes' | 'provisionedPercent' | 'untilFullDays'
   comparison?: 'above' | 'below' | undefined
   /** in the unit that the name of the metric ends in */
   threshold: number
@@ -272,7 +275,7 @@ export type AlertRuleUpdate = {
   enabled?: boolean | undefined
   severity?: Severity | undefined
   target?: 'hosts' | 'vms' | 'pools' | undefined
-  metric?: 'cpuPercent' | 'cpuWaitPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'memoryWaitPercent' | 'swapInBytesPerSecond' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'diskWaitPercent' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'pressurePercent' | 'usedPercent' | 'usedBytes' | 'freeBytes' | 'provisionedPercent' | 'untilFullDays' | undefined
+  metric?: 'cpuPercent' | 'cpuWaitPercent' | 'memoryPercent' | 'memoryUsedBytes' | 'memoryWaitPercent' | 'swapInBytesPerSecond' | 'diskReadBytesPerSecond' | 'diskWriteBytesPerSecond' | 'diskReadOpsPerSecond' | 'diskWriteOpsPerSecond' | 'diskReadLatencyMs' | 'diskWriteLatencyMs' | 'diskWaitPercent' | 'netRxBytesPerSecond' | 'netTxBytesPerSecond' | 'pressurePercent' | 'fileSystemPercent' | 'clockOffsetSeconds' | 'agentRespondingPercent' | 'usedPercent' | 'usedBytes' | 'freeBytes' | 'provisionedPercent' | 'untilFullDays' | undefined
   comparison?: 'above' | 'below' | undefined
   /** in the unit that the name of the metric ends in */
   threshold?: number | undefined
@@ -2258,9 +2261,24 @@ export type GuestCommand = {
   timeoutSeconds?: number | undefined
 }
 
+export type GuestDisk = {
+  /** id or name */
+  diskId: string
+}
+
 export type GuestFreeze = {
   /** time after which they are thawed automatically */
   seconds?: number | undefined
+}
+
+export type GuestHealth = {
+  agent: AgentStatus
+  fullestFileSystem: {
+    mountPoint: string
+    usedPercent: number
+  } | null
+  /** positive when it is ahead of the host */
+  clockOffsetSeconds: number | null
 }
 
 export type GuestNetwork = {
@@ -8001,8 +8019,12 @@ export type VmClone = {
   folderId?: string | null | undefined
   /** distribute the clones evenly over all suitable hosts, instead of `hostId`; needs a shared pool */
   spread?: boolean | undefined
-  /** needed when the VM got a fixed IP address by cloud-init: one for each clone, or `dhcp` */
+  /** static addresses by cloud-init, one for each clone, or `dhcp`; needed when the source has one */
   addresses?: 'dhcp' | string[] | undefined
+  /** for `addresses`; those of the source, or of a NAT or overlay network, when absent */
+  gateways?: Array<string | string> | undefined
+  /** likewise */
+  nameServers?: string[] | undefined
   /** the same for the second adapter and those after it; all use DHCP when `addresses` says so */
   otherAddresses?: Array<'dhcp' | string[]> | undefined
   /** have the guest agent of a Linux VM without cloud-init set an own host name, machine ID and SSH host keys at the first start; by default, if the agent of the original has responded before */
@@ -8083,6 +8105,8 @@ export type VmConfig = {
   startOrder?: StartOrder | null | undefined
   /** false keeps it off when its host fails; by default, high availability starts it on another one */
   restartElsewhere?: boolean | undefined
+  /** false leaves the clock of the guest behind after a pause, a revert or a migration */
+  syncClock?: boolean | undefined
   /** folder that it is kept in; null or absent at the top */
   folderId?: string | null | undefined
   /** null or absent: that of its project, if any. Only administrators can change it */
@@ -8175,6 +8199,8 @@ export type VmCreate = {
   startOrder?: StartOrderInput | null | undefined
   /** false keeps it off when its host fails; by default, high availability starts it on another one */
   restartElsewhere?: boolean | undefined
+  /** false leaves the clock of the guest behind after a pause, a revert or a migration */
+  syncClock?: boolean | undefined
   /** folder that it is kept in; null or absent at the top */
   folderId?: string | null | undefined
   /** null or absent: that of its project, if any. Only administrators can change it */
@@ -8582,6 +8608,8 @@ export type VmPreview = {
     startOrder?: StartOrder | null | undefined
     /** false keeps it off when its host fails; by default, high availability starts it on another one */
     restartElsewhere?: boolean | undefined
+    /** false leaves the clock of the guest behind after a pause, a revert or a migration */
+    syncClock?: boolean | undefined
     /** folder that it is kept in; null or absent at the top */
     folderId?: string | null | undefined
     /** null or absent: that of its project, if any. Only administrators can change it */
@@ -8869,7 +8897,7 @@ export type VmState = {
   memoryUsedMiB: number | null
   /** host memory that a running VM occupies, including the guest's file cache and QEMU's overhead */
   memoryConsumedMiB?: number | undefined
-  /** IP addresses learnt from DHCP leases or the guest agent */
+  /** static, leased and reported IP addresses, in the order of the adapters */
   addresses: string[]
   /** task that holds the VM locked */
   taskId: string | null
@@ -8885,6 +8913,8 @@ export type VmState = {
   heldSize?: HeldSize | undefined
   /** true when a guest agent has responded in it before */
   guestAgent?: boolean | undefined
+  /** of a running VM, from a minute after its start at the latest */
+  guest?: GuestHealth | undefined
   /** whether it would start on another host if its own failed now, and if not, why; absent while that is off */
   highAvailability?: {
     protected: boolean
@@ -8955,7 +8985,7 @@ export type VmUpdate = {
   cdromImageId?: string | null | undefined
   /** ISO in a second CD drive, such as the VirtIO drivers that the setup of Windows needs */
   driversImageId?: string | null | undefined
-  /** all disks in their order, each with its id or name; changes their names, buses and limits */
+  /** all disks, each with its id or name; changes their names, buses and limits. The first one boots; their order can change while the VM is off */
   disks?: VmDiskEntry[] | undefined
   /** all network adapters in their order, each with its id or name; their MAC addresses cannot change */
   nics?: VmNicEntry[] | undefined
@@ -8977,7 +9007,9 @@ export type VmUpdate = {
   startOrder?: StartOrderInput | null | undefined
   /** false keeps it off when its host fails; by default, high availability starts it on another one */
   restartElsewhere?: boolean | null | undefined
-  /** applied when the VM is next started; null removes it from a VM that is off */
+  /** false leaves the clock of the guest behind after a pause, a revert or a migration */
+  syncClock?: boolean | null | undefined
+  /** the guest applies what has changed, at the latest at its next start; null removes it from a VM that is off */
   cloudInit?: CloudInitInput | null | undefined
   /** null connects a clone to its networks with the identity of its original */
   customisation?: Customisation | null | undefined
@@ -11537,6 +11569,9 @@ export interface Operations {
           power?: PowerState | undefined
           hostId?: string | undefined
           folderId?: string | undefined
+          agent?: AgentStatus | undefined
+          minFileSystemPercent?: number | undefined
+          minClockOffsetSeconds?: number | undefined
           tag?: string[] | undefined
         }
       }
@@ -14165,6 +14200,19 @@ export interface Operations {
       }
       response: undefined
     }
+    '/vms/{id}/guest/actions/extend-file-system': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
+        }
+        body: GuestDisk
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/vms/{id}/guest/actions/freeze': {
       request: {
         params: {
@@ -14174,6 +14222,18 @@ export interface Operations {
           acceptLoss?: string | undefined
         }
         body: GuestFreeze
+        idempotencyKey?: string
+      }
+      response: undefined
+    }
+    '/vms/{id}/guest/actions/repeat-first-boot': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: undefined

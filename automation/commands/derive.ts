@@ -27,7 +27,7 @@ export interface CommandSpec {
 }
 
 const DESTROYS =
-  /^(delete|remove|wipe|release|format|revertTo|failOver|reverse|undo\w+Failover|allowVmStarts|migrateVmToSite|cutOver|returnImportWave|restore(?!DeletedItem)|replaceBoot|startInstallation|continueWithoutQuorum)/
+  /^(delete|remove|wipe|release|format|revertTo|failOver|reverse|undo\w+Failover|allowVmStarts|migrateVmToSite|cutOver|returnImportWave|restore(?!DeletedItem)|repeatGuest|replaceBoot|startInstallation|continueWithoutQuorum)/
 
 function specOf(document: ApiDocument, operation: Operation, collections: Set<string>): CommandSpec {
   const { operationId: id, summary, description, method, path, parameters = [], requestBody } = operation

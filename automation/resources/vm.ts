@@ -3,7 +3,7 @@ import { type Field, type Setting, setting } from './model.ts'
 
 const CLONE_KEYS = ['linked', 'snapshotId', 'poolId', 'customise', 'access']
 /** They would differ at every refresh. */
-const VOLATILE = ['cpuPercent', 'memoryUsedMiB', 'memoryConsumedMiB', 'taskId']
+const VOLATILE = ['cpuPercent', 'memoryUsedMiB', 'memoryConsumedMiB', 'guest', 'taskId']
 
 const option = (key: string, description: string) => setting(key, 'boolean', description, { option: true })
 

@@ -191,7 +191,7 @@ describe('the provider', { timeout: 300_000 }, () => {
         'template = true',
         'cpus = 3',
         'disks = [{ size_gib = 1 }]',
-        'nics = [{ network_id = "nat" }]',
+        'nics = [{ network_id = "uplink" }]',
         `cloud_init = { user = "ops", ${network(1)} }`,
       ),
       block(

@@ -7,6 +7,7 @@ import { isTest, repoFiles, someOf, textOf } from './files.ts'
 const EXEMPT: Record<string, string> = {
   'vm.download': 'locks only an upload',
   'vm.import-backups': 'locks no VM, and starts vm.import',
+  'vm.extend-file-system': 'changes nothing on the host',
   'vm.receive': 'locks no VM',
   'vm.seed': 'locks no VM',
   'vm.insert-media': 'unlocks the VM at once',

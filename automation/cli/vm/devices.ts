@@ -41,32 +41,53 @@ export function listNicsCommand(command: Command): void {
     })
 }
 
-/** `size` is such as `40G`, or `+10G` to add to the current size. */
-async function expand({ client }: Session, path: string, names: string[], size: string): Promise<void> {
-  const bytes = parseSize(size.replace(/^\+/, ''), 'GiB', '--size') * 2 ** 30
-  const vm = await client.get<Vm>(path)
-  const volumeIds = names.map(name => {
+type Disk = Vm['config']['disks'][number]
+
+function disksNamed(vm: Vm, names: readonly string[]): Disk[] {
+  const disks = names.map(name => {
     const disk = vm.config.disks.find(each => [each.id, each.name?.toLowerCase()].includes(name.toLowerCase()))
     if (!disk) throw failure('not_found', `${vm.name} has no disk "${name}". See "lqx vm disk list ${vm.name}".`)
-    return disk.volumeId
+    return disk
   })
-  for (const id of new Set(volumeIds)) {
-    const { body: volume, etag } = await client.request<Volume>('GET', `/volumes/${id}`)
-    const sizeBytes = bytes + (size.startsWith('+') ? volume.config.sizeBytes : 0)
-    await client.change('PATCH', `/volumes/${id}`, { body: { sizeBytes }, etag })
-    say(`The size of ${volume.name} is now ${formatBytes(sizeBytes)}.`)
-  }
+  return [...new Set(disks)]
 }
 
-/** The derived command, which also expands the volume of the disk. */
+/** `size` is such as `40G`, or `+10G` to add to the current size. */
+async function expand({ client }: Session, { volumeId }: Disk, size: string): Promise<void> {
+  const bytes = parseSize(size.replace(/^\+/, ''), 'GiB', '--size') * 2 ** 30
+  const { body: volume, etag } = await client.request<Volume>('GET', `/volumes/${volumeId}`)
+  const sizeBytes = bytes + (size.startsWith('+') ? volume.config.sizeBytes : 0)
+  await client.change('PATCH', `/volumes/${volumeId}`, { body: { sizeBytes }, etag })
+  say(`The size of ${volume.name} is now ${formatBytes(sizeBytes)}.`)
+}
+
+/** The derived command, which also expands the volume of the disk, and chooses the boot disk. */
 export function editDiskCommand(command: Command, spec: CommandSpec): void {
-  derive(command.option('--size <size>', 'expand the disk to a size such as 40G, or by one such as +10G'), spec)
-  command.action(async (vm: string, disks: string[], { size }: { size?: string }) => {
+  command
+    .option('--size <size>', 'expand the disk to a size such as 40G, or by one such as +10G')
+    .option('--extend-file-system', 'give the new space to the file system in the guest')
+    .option('--boot', 'make it the first disk, from which the VM boots')
+  derive(command, spec)
+  command.action(async (vm: string, names: string[]) => {
     const session = new Session(command)
+    const { client, options } = session
     const path = `/vms/${segment(vm)}`
-    if (size !== undefined) await expand(session, path, disks, size)
-    const hasOthers = ['body', 'unset', ...spec.fields.map(({ flag }) => flag)].some(key => key in session.options)
-    if (size === undefined || hasOthers) await runDerived(command, spec)
-    else if (session.options.json) session.show(await session.client.get(path))
+    if (!['size', 'extendFileSystem', 'boot'].some(key => key in options)) return await runDerived(command, spec)
+    const { body: current, etag } = await client.request<Vm>('GET', path)
+    const disks = disksNamed(current, names)
+    if (options.boot) {
+      const ordered = new Set([...disks, ...current.config.disks])
+      await client.change('PATCH', path, { body: { disks: [...ordered].map(({ id }) => ({ id })) }, etag })
+      say(`${current.name} boots from ${names[0]}.`)
+    }
+    for (const disk of disks) {
+      if (typeof options.size === 'string') await expand(session, disk, options.size)
+      if (!options.extendFileSystem) continue
+      await client.change('POST', `${path}/guest/actions/extend-file-system`, { body: { diskId: disk.id } })
+      say('Its file system has been extended.')
+    }
+    const hasOthers = ['body', 'unset', ...spec.fields.map(({ flag }) => flag)].some(key => key in options)
+    if (hasOthers) await runDerived(command, spec)
+    else if (options.json) session.show(await client.get(path))
   })
 }

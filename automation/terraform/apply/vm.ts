@@ -30,11 +30,7 @@ async function setPower(job: Job, wanted: 'running' | 'off', force: unknown = fa
   })
 }
 
-function needsRestart(vm: Values): boolean {
-  const { restartRequired, startedAt } = valuesOf(vm.state)
-  const { changedAt } = valuesOf(vm.cloudInit)
-  return vm.power === 'running' && (restartRequired === true || Date.parse(`${changedAt}`) > Date.parse(`${startedAt}`))
-}
+const needsRestart = (vm: Values): boolean => vm.power === 'running' && valuesOf(vm.state).restartRequired === true
 
 /** Starts or restarts a VM after its changes. */
 async function activate(job: Job, wanted: Values, starts: boolean): Promise<void> {

@@ -164,9 +164,9 @@ export class DevicePairing {
     return !this.openEntries.some(index => this.openDevices.some(at => this.canBe(index, at)))
   }
 
-  /** An entry that has the position and all values of a disk, but another name, renames it. */
+  /** An entry that has the position and all values of a device, but another name, renames it. */
   pairRenamed(): void {
-    for (const index of this.field.key === 'disks' ? this.openEntries : []) {
+    for (const index of this.openEntries) {
       const isAlike = hasValues(this.field.fields ?? [], this.entry(index), this.device(index))
       if (isAlike && this.openDevices.includes(index)) this.pairs[index] = index
     }

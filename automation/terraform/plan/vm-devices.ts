@@ -26,7 +26,12 @@ function ambiguity(field: Field, devices: Values[]): Problem {
   )
 }
 
-function removalProblems(field: Field, { config, prior, memory }: PlanInput, removed: Values[]): Problem[] {
+function removalProblems(
+  field: Field,
+  { config, prior, memory }: PlanInput,
+  removed: Values[],
+  isReplaced: boolean,
+): Problem[] {
   const state = prior ?? {}
   const entries = [config[field.key]].flat()
   const isCertain = entries.every(entry => isValues(entry) && entry.name !== UNKNOWN && entry.volumeId !== UNKNOWN)
@@ -36,6 +41,10 @@ function removalProblems(field: Field, { config, prior, memory }: PlanInput, rem
     if (!isManaged(device, state, memory)) {
       const detail = 'Something else has added it. It is only removed from the state.'
       return { summary: `${subject} stays attached`, detail, isWarning: true }
+    }
+    if (field.key === 'nics' && isReplaced) {
+      const detail = `A new adapter has another MAC address, so the guest loses its lease and its connections. If an entry means this adapter, set ${argumentOf(device)} there.`
+      return { summary: `${subject} will be replaced`, detail, isWarning: true }
     }
     if (!ownVolumes(state, memory).includes(String(device.volumeId))) return []
     const boots = at === 0 ? 'The VM boots from it. ' : ''
@@ -86,7 +95,7 @@ export function pairDeviceList(field: Field, input: PlanInput, stored: Values): 
   }
   const removed = listed.filter((_, at) => !pairs.includes(at))
   const isAmbiguous = problems.length > 0
-  if (!isAmbiguous) problems.push(...removalProblems(field, input, removed))
+  if (!isAmbiguous) problems.push(...removalProblems(field, input, removed, pairs.includes(undefined)))
   const isChanged = removed.length > 0 || pairs.some(at => at === undefined || at >= listed.length)
   return { devices, hidden, pairs, isChanged, isAmbiguous, problems }
 }

@@ -20,6 +20,7 @@ import type { TimeState } from '../host/time/time.schema.ts'
 import type { HostUps } from '../host/ups/ups.schema.ts'
 import type { Alert } from '../model/alerts/alert.schema.ts'
 import type { NotificationChannel } from '../model/alerts/channel.schema.ts'
+import type { HealthFilter } from '../model/guest/health.rules.ts'
 import type { PowerState, Vm } from '../model/vms/vm.schema.ts'
 import type { HostNetworkState } from '../network/host-networks/host-network.schema.ts'
 import type { IsolationFindings } from '../network/isolation/findings.rules.ts'
@@ -79,6 +80,7 @@ export interface MonitoringPort {
   attachedVolumes(): Promise<Volume[]>
   vmCounters(vmId: string): VmCounters
   vmsIn(...states: PowerState[]): Vm[]
+  vmsWith(health: HealthFilter): Vm[]
   /** The names of the VMs of all hosts, by the MAC addresses of their adapters. */
   vmsByMac(): Promise<Record<string, string>>
   /** As this host sees them. */

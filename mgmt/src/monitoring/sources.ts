@@ -3,6 +3,7 @@ import { damagedFiles } from '../core/state/files.ts'
 import { shortageOf } from '../core/state/space.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { Features } from '../features.ts'
+import { hasHealth } from '../model/guest/health.rules.ts'
 import { vmKind } from '../model/vms/vm.kind.ts'
 import { volumeKind } from '../storage/storage.kind.ts'
 import { alertRuleKind } from './alerts/custom/alert-rule.kind.ts'
@@ -46,6 +47,12 @@ export const monitoringPort = (
     const { records, powerOf, view } = features().vms.service
     return records()
       .filter(record => states.includes(powerOf(record)))
+      .map(view)
+  },
+  vmsWith(health) {
+    const { records, guests, view } = features().vms.service
+    return records()
+      .filter(({ id }) => hasHealth(guests.healthOf(id), health))
       .map(view)
   },
   async vmsByMac() {

@@ -14,13 +14,19 @@ export const dnsmasqUnit = (networkId: string) => `limiquantix-dhcp@${networkId}
 
 export interface DnsmasqOptions {
   leaseFile: string
+  /** With the static addresses of guests. */
+  hostsFile?: string
   /** With the names of the VMs in an overlay network. */
   nameFiles?: { hosts: string; servers: string }
   /** MTU of the uplink: larger packets of guests would be dropped there. */
   mtu: number
 }
 
-function dhcpLines(config: NatConfig, dhcp: NonNullable<NatConfig['dhcp']>, { leaseFile, mtu }: DnsmasqOptions) {
+function dhcpLines(
+  config: NatConfig,
+  dhcp: NonNullable<NatConfig['dhcp']>,
+  { leaseFile, hostsFile, mtu }: DnsmasqOptions,
+) {
   const { rangeStart, rangeEnd } = dhcp
   const gateway = gatewayOf(config)
   const dns = config.dnsServers.length === 0 ? [gateway] : config.dnsServers
@@ -38,6 +44,7 @@ function dhcpLines(config: NatConfig, dhcp: NonNullable<NatConfig['dhcp']>, { le
     `dhcp-option=option:dns-server,${dns.join(',')}`,
     ...(mtu < ETHERNET_MTU ? [`dhcp-option-force=option:mtu,${mtu}`] : []),
     ...dnsmasqDhcpOptions(config),
+    ...(hostsFile ? [`dhcp-hostsfile=${hostsFile}`] : []),
     `dhcp-leasefile=${leaseFile}`,
   ]
 }

@@ -1,9 +1,11 @@
 import { join } from 'node:path'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
+import { addressBookOf } from './addresses/book.ts'
 import { createOvsIsolation } from './isolation/isolation.driver.ovs.ts'
 import { createSimIsolation } from './isolation/isolation.driver.sim.ts'
 import { createIsolation, type Isolation } from './isolation/isolation.service.ts'
 import { createOvsNetworks } from './network.driver.ovs.ts'
+import type { NetworkPort } from './network.port.ts'
 import { networkRestorer } from './network.restore.ts'
 import { networkRoutes } from './network.routes.ts'
 import { createNetworkService, type NetworkService } from './network.service.ts'
@@ -12,7 +14,7 @@ import { createSimOverlay } from './overlay/overlay.driver.sim.ts'
 
 export { createSimNetworks } from './network.driver.sim.ts'
 
-export type IsolatedNetworks = NetworkService & { readonly isolation: Isolation }
+export type IsolatedNetworks = NetworkService & NetworkPort & { readonly isolation: Isolation }
 
 export function networksFeature({ core, config, sim }: FeatureContext, ports: Ports): Feature<IsolatedNetworks> {
   const { uplinkBridge, runDir, stateDir } = config
@@ -27,6 +29,7 @@ export function networksFeature({ core, config, sim }: FeatureContext, ports: Po
   const service: IsolatedNetworks = {
     ...networks,
     isolation,
+    addressBook: async () => addressBookOf(await isolation.book(), networks),
     checkAddresses(adapter, vm) {
       networks.checkAddresses(adapter, vm)
       isolation.checkAddresses(adapter, vm)

@@ -44,6 +44,16 @@ export const gatewayOf = ({ subnet, gateway }: Addressing): string =>
 export const servesDns = (config: NatConfig): boolean =>
   config.dnsServers.length === 0 || config.dnsServers.includes(gatewayOf(config))
 
+/** What DHCP tells guests beside their address. Undefined for a network without a subnet. */
+export function routingOf(
+  config: NetworkConfig | undefined,
+): { gateways: string[]; nameServers: string[] } | undefined {
+  const nat = config && natOf(config)
+  return (
+    nat && { gateways: [gatewayOf(nat)], nameServers: nat.dnsServers.length > 0 ? nat.dnsServers : [gatewayOf(nat)] }
+  )
+}
+
 /** NFS, iSCSI and NVMe/TCP servers grant access by address or name, on each of their own addresses. */
 export const STORAGE_PORTS = [2049, 3260, 4420]
 

@@ -44,17 +44,20 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
 
   const configFile = (id: string) => join(dhcpDir, `${id}.conf`)
   const leaseFile = (id: string) => join(leaseDir, `${id}.leases`)
+  const hostsFile = (id: string) => join(dhcpDir, `${id}.reserved`)
   const cidrOf = (config: NatConfig) => `${gatewayOf(config)}/${config.subnet.split('/')[1]}`
 
   const stopDhcp = async (id: string) => {
     if ((await files.readText(configFile(id))) === undefined) return
     await systemctl.stopUnit(unit(id))
     await files.remove(configFile(id))
+    await files.remove(hostsFile(id))
   }
 
   const wantedDhcp = async (spec: NetworkSpec) =>
     renderDnsmasq(spec, {
       leaseFile: leaseFile(spec.id),
+      hostsFile: hostsFile(spec.id),
       mtu: (await ip.mtuOf(uplinkBridge)) ?? Infinity,
       ...(spec.config.type === 'overlay' && { nameFiles: nameFilesOf(dhcpDir, spec.id) }),
     })
@@ -72,6 +75,7 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
     }
     await files.makeDirectory(dhcpDir, 0o755)
     await files.makeDirectory(leaseDir, 0o755)
+    if ((await files.readText(hostsFile(spec.id))) === undefined) await files.replaceFile(hostsFile(spec.id), '')
     await files.replaceFile(configFile(spec.id), wanted)
     await systemctl.restartUnit(unit(spec.id))
   }
@@ -135,6 +139,14 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
       await ip.setOnlyAddress(spec.bridge, cidrOf(nat))
       await ip.enableForwarding()
       await applyDhcp(spec)
+    },
+
+    async reserve(id, reservations) {
+      const wanted = reservations.map(({ mac, address }) => `${mac},${address}\n`).join('')
+      const current = await files.readText(hostsFile(id))
+      if (current === undefined || current === wanted) return
+      await files.replaceFile(hostsFile(id), wanted)
+      if (systemctl.instanceRuns(unit(id))) await systemctl.reloadUnit(unit(id))
     },
 
     async remove({ id, bridge }) {

@@ -117,6 +117,7 @@ export function createSimNetworks(options: SimNetworkOptions = {}): SimNetworks 
       }))
     },
 
+    async reserve() {},
     async watchLeases(onChange, signal) {
       watchers.add(onChange)
       signal.addEventListener('abort', () => watchers.delete(onChange), { once: true })

@@ -1,4 +1,5 @@
 import type { StreamSpec } from '../core/workers/workers.ts'
+import type { Reservation } from './addresses/book.rules.ts'
 import type { Lease, NetworkConfig } from './network.schema.ts'
 import type { Infrastructure } from './shield/shield.render.ts'
 
@@ -36,6 +37,8 @@ export interface NetworkDriver {
   remove(spec: Pick<NetworkSpec, 'id' | 'bridge'>): Promise<void>
   observe(spec: NetworkSpec): Promise<ObservedNetwork>
   leases(spec: Pick<NetworkSpec, 'id'>): Promise<Lease[]>
+  /** Keeps the DHCP server of a network from giving these addresses to other adapters. */
+  reserve(networkId: string, reservations: readonly Reservation[]): Promise<void>
   /** Calls `onChange` when leases may have changed, until aborted. Resolves when it is watching. */
   watchLeases(onChange: () => void, signal: AbortSignal): Promise<void>
   /** Our bridges on the host, to find those without a record. */

@@ -1,3 +1,4 @@
+import type { StaticClaim } from './addresses/book.rules.ts'
 import type { Claimant, ClaimingVm } from './overlay/claims.rules.ts'
 import type { Candidate } from './security/membership.rules.ts'
 import type { PortVlan } from './vlan.rules.ts'
@@ -12,6 +13,12 @@ export interface Attachment {
   mtu?: number
 }
 
+/** The static, fixed, declared and leased addresses of all hosts at one moment. Both return a sentence. */
+export interface AddressBook {
+  whyUnusable(claim: StaticClaim): string | undefined
+  whyTaken(claim: StaticClaim, vm: ClaimingVm): string | undefined
+}
+
 /** Networks, for other features. */
 export interface NetworkPort {
   /** Whether the network exists, and VMs of this host can be connected to it. */
@@ -23,6 +30,9 @@ export interface NetworkPort {
   attachment(networkId: string, vm?: Candidate): Promise<Attachment>
   /** Throws `in_use` when a fixed or declared address belongs to something else. Adapters of one project may share a declared one. */
   checkAddresses(adapter: Claimant, vm: ClaimingVm): void
+  addressBook(): Promise<AddressBook>
+  /** The gateway and the DNS servers of a NAT or overlay network. */
+  routingOf(networkId: string): Promise<{ gateways: string[]; nameServers: string[] } | undefined>
   /** Whether a VM is in a security group. It is cheap, and may lag behind `attachment` until `onMembersChange` reports. */
   isFiltered(vm: Candidate): boolean
   isRouted(networkId: string): boolean

@@ -12,7 +12,7 @@ import { withFreeName } from '../core/store/own.ts'
 import type { NetworkUsagePort } from '../vms/vm.port.ts'
 import { attachmentOf, switchOf } from './attachment.rules.ts'
 import type { UplinkPort } from './host-networks/host-network.port.ts'
-import { natOf, subnet6Of, type UsedSubnet } from './nat.rules.ts'
+import { natOf, routingOf, subnet6Of, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
 import { overlayNetworkKind } from './network.kind.ts'
 import type { NetworkPort } from './network.port.ts'
@@ -29,7 +29,8 @@ import type { Infrastructure } from './shield/shield.render.ts'
 import { createShield } from './shield/shield.ts'
 import { isTunnelled } from './type.rules.ts'
 
-export interface NetworkService extends Service, NetworkPort {
+export interface NetworkService extends Service, Omit<NetworkPort, 'addressBook'> {
+  reserve: NetworkDriver['reserve']
   infrastructure(): Infrastructure
   readonly ovn: Pick<OverlayService, 'leasedTo' | 'policyTrouble' | 'idle' | 'routers' | 'adapters' | 'tunnels'>
   /** Networks that VMs of this host can use. */
@@ -386,6 +387,8 @@ export function createNetworkService(
     ovn: overlay,
     infrastructure: shield.infrastructure,
     checkAddresses: overlay.checkAddresses,
+    reserve: driver.reserve,
+    routingOf: async id => routingOf((await records.get(id))?.config.network),
     isFiltered: overlay.isFiltered,
     isRouted: overlay.isRouted,
     onMembersChange: overlay.onMembersChange,

@@ -40,6 +40,8 @@ const VolumeRecord = z.strictObject({
   sourceImageId: Id.optional(),
   /** Limits of the last disk that it was, for the next one. */
   limits: StoredDiskLimits.optional(),
+  /** The serial number of that disk. Requires level 5. */
+  serial: z.string().optional(),
   /** The current file, when it is not the one that the volume was created with. */
   file: VolumeFile.optional(),
   /** Its entry in the recycle bin, which has its name and its project. Requires level 5. */

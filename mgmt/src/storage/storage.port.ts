@@ -25,6 +25,7 @@ export interface VolumeForVm extends DiskFile {
   isThick?: true
   /** Of the disk that used it last. */
   limits?: DiskLimits
+  serial?: string
 }
 
 /** Volumes as the disks of VMs. */
@@ -37,8 +38,8 @@ export interface VolumePort {
   describeVolume(volumeId: string): Volume['config'] | undefined
   /** Whether one of these volumes is in an encrypted pool. */
   isAnyEncrypted(disks: readonly { volumeId: string }[]): Promise<boolean>
-  /** Stores the limits of a disk with its volume, so that the next disk with this volume gets them. */
-  keepLimits(volumeId: string, limits: DiskLimits | undefined): Promise<void>
+  /** Stores the limits and the serial number of a disk with its volume, so that the next disk with this volume gets them. */
+  keepSettings(volumeId: string, settings: { limits: DiskLimits | undefined; serial: string }): Promise<void>
   /**
    * Throws `illegal_state` when a file of the volume is missing, so that its VM would start with older data or none.
    * `named` is the file that the VM used last.
@@ -87,6 +88,8 @@ export interface ImageForVm {
   virtualSizeBytes: number
   /** Firmware types that can boot it, if known. */
   bootFirmware?: BootFirmware[] | undefined
+  /** The volume label of an ISO, if known. */
+  label?: string | undefined
 }
 
 /** The images of the catalogue. Each project downloads its own. Both throw `invalid_request` for an unknown name. */

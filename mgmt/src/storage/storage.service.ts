@@ -177,7 +177,7 @@ export function createStorageService(
     refuseDisputed: volumes.refuseDisputed,
     describeVolume: volumes.describeVolume,
     isAnyEncrypted: volumes.isAnyEncrypted,
-    keepLimits: volumes.keepLimits,
+    keepSettings: volumes.keepSettings,
     refuseIncomplete: (volumeId, named) => refuseIncomplete(context, volumeId, named),
     noteCurrentFile: (volumeId, file) => noteCurrentFile(context, volumeId, file),
     layers: createLayerService(context),

@@ -94,6 +94,7 @@ export function fullVmConfig(given: FullVmReferences = {}): FullVmConfig {
     protected: true,
     startOrder: { position: 3, delaySeconds: 20 },
     restartElsewhere: false,
+    syncClock: false,
     folderId: id('folderId'),
     resourcePoolId: id('resourcePoolId'),
     cloudInit: {
@@ -109,6 +110,8 @@ export function fullVmConfig(given: FullVmReferences = {}): FullVmConfig {
       userData: '#cloud-config\ntimezone: UTC\n',
       changedAt: '2026-02-01T00:00:00.000Z',
       keepHostKeys: true,
+      instanceOf: newId(),
+      repeatedAt: '2026-02-01T00:00:00.000Z',
       readdressedAt: '2026-03-01T00:00:00.000Z',
     },
     customisation: {

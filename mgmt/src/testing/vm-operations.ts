@@ -65,7 +65,9 @@ export const UNHELD_OPERATIONS = {
   'acts within the guest': [
     'addGuestSshKeys',
     'createVmViewerFile',
+    'extendGuestFileSystem',
     'freezeGuest',
+    'repeatGuestFirstBoot',
     'runGuestCommand',
     'setGuestPassword',
     'setGuestTime',

@@ -45,6 +45,8 @@ const networks: NetworkPort = {
   isRouted: () => false,
   onMembersChange: () => {},
   awaitConnected: async () => {},
+  addressBook: async () => ({ whyUnusable: () => undefined, whyTaken: () => undefined }),
+  routingOf: async () => undefined,
   addressesOf: () => ['10.77.0.10'],
 }
 

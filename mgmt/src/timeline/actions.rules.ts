@@ -246,6 +246,8 @@ export const PHRASES: Readonly<Record<string, string>> = {
   'vm.discard-windows-setup': 'discard the Windows answer file of {}',
   'vm.export': 'export {}',
   'vm.guest.add-ssh-keys': 'add SSH keys in the guest OS of {}',
+  'vm.guest.extend-file-system': 'extend a file system of {}',
+  'vm.guest.repeat-first-boot': 'repeat the first boot of {}',
   'vm.guest.freeze': 'freeze the file systems of {}',
   'vm.guest.read-file': 'read a file in the guest OS of {}',
   'vm.guest.run': 'run a command in the guest OS of {}',

@@ -18,6 +18,7 @@ import type { ConnectionPort } from '../network/security/security.port.ts'
 import type { ProtectionsPort } from '../protection/protection.port.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
 import { createMemoryClaims, type MemoryClaims } from './context/memory-claims.ts'
+import { createPendingEdits, type PendingEdits } from './context/pending-edits.ts'
 import type { Checks } from './context/vm.checks.ts'
 import {
   AWAITING_REPAIR,
@@ -37,7 +38,8 @@ import { type SpecOf, specResolver } from './context/vm.spec.ts'
 import type { StepTools } from './context/vm.tools.ts'
 import { windowsSetups } from './customisation/windows/setup.store.ts'
 import { setupFiles } from './customisation/windows/unattend.rules.ts'
-import type { GuestAddresses } from './guest/addresses.ts'
+import { addressesOfVm } from './guest/addresses.rules.ts'
+import type { GuestReports } from './guest/reports.ts'
 import { type ClusterPresets, clusterCpu, clusterPresets } from './hardware/cluster-cpu.ts'
 import type { Layouts } from './layout/layouts.ts'
 import type { Sampler } from './metrics/sampler.ts'
@@ -76,6 +78,7 @@ export interface VmContext extends VmLocks {
   /** VMs whose guest was asked to shut down and has not done so yet. */
   readonly shuttingDown: Set<string>
   readonly memory: MemoryClaims
+  readonly edits: PendingEdits
   require(id: string): StoredVm
   /** Undefined for a VM that is deleted, or belongs to another host. */
   own(id: string): StoredVm | undefined
@@ -115,7 +118,7 @@ export type VmBasics = Pick<VmContext, 'core' | 'records' | 'driver' | 'observer
 /** What it takes to start and stop VMs. */
 export type PowerContext = VmBasics &
   Pick<VmContext, 'checks' | 'require' | 'assertCan' | 'task' | 'shuttingDown' | 'virtualisation' | 'memory'> &
-  Pick<VmContext, 'whyNotHere' | 'finishArrival' | 'needsDefinition' | 'awaitNetworks'>
+  Pick<VmContext, 'whyNotHere' | 'finishArrival' | 'needsDefinition' | 'awaitNetworks' | 'edits'>
 
 /** Null for unknown values. */
 const rounded = (value = Number.NaN, parts: number): number | null =>
@@ -131,7 +134,7 @@ export function createContext(
     checks: Checks
     layouts: Layouts
     sampler: Sampler
-    guestAddresses: Pick<GuestAddresses, 'of'>
+    reports: Pick<GuestReports, 'of'>
     follow: VmContext['follow']
     hasAgent: VmContext['hasAgent']
     /** Those that the layers above provide. */
@@ -147,7 +150,8 @@ export function createContext(
     >
   },
 ): VmContext {
-  const { records, observer, sampler, guestAddresses } = parts
+  const { records, observer, sampler, reports } = parts
+  const edits = createPendingEdits(core, observer)
   const { storage, networks } = ports
   const specs = new Map<string, VmSpec>()
   const shuttingDown = new Set<string>()
@@ -208,13 +212,6 @@ export function createContext(
     return fresh.drift
   }
 
-  const addressesOf = ({ id, config }: StoredVm, observed: ObservedVm | undefined): string[] => {
-    const all: string[] = []
-    for (const { mac } of config.nics) all.push(...ports.networks.addressesOf(mac))
-    if (observed?.power === 'running') all.push(...guestAddresses.of(id))
-    return all.length > 1 ? [...new Set(all)] : all
-  }
-
   const whyHeld = (id: string) => {
     if (core.tasks.hasHold(id, RESTORING)) return NOT_RESTORED
     if (core.tasks.hasHold(id, STREAMING)) return NOT_IMPORTED
@@ -228,13 +225,21 @@ export function createContext(
     const observed = observer.get(record.id)
     const point = sampler.latest(record.id)
     const taskId = core.tasks.holder(record.id)?.id ?? null
+    const report = observed?.power === 'running' ? reports.of(record.id) : undefined
     return viewOf(shownMedia(record, storage), {
       observed,
       volumeOf: volumeId => storage.describeVolume(volumeId),
       hypervisorKnown: observer.known,
       hostName: ports.hosts.hostName(record.hostId),
       hostRefusal: whyHostCannotRun(record.config, ports.hosts.virtualisation(record.hostId)),
-      addresses: addressesOf(record, observed),
+      addresses: addressesOfVm(
+        record.config,
+        mac => networks.addressesOf(mac),
+        report?.interfaces,
+        observed?.power === 'running' && report === undefined,
+      ),
+      guest: report?.health,
+      hasPendingEdit: edits.isPending(record),
       taskId,
       isShuttingDown: shuttingDown.has(record.id),
       drift: drift(record.id),
@@ -291,6 +296,7 @@ export function createContext(
       invalidateDefinition: id => void specs.delete(id),
     },
     shuttingDown,
+    edits,
     memory: createMemoryClaims({ core, records, observer, driver }, ports, sampler.residentMiB),
     pendingInserts: new Map(),
     view,

@@ -302,7 +302,7 @@ export interface VmDriver extends RunningMoves {
    */
   adjust(spec: VmSpec): Promise<unknown[]>
   /** Hot-plugs into a running VM; the definition is changed by `define`. */
-  attachDisk(id: string, disk: VmSpec['disks'][number]): Promise<void>
+  attachDisk(id: string, disk: VmSpec['disks'][number], serial?: string): Promise<void>
   /**
    * Asks the running guest to release a disk. Resolves false when it has not done so in time: it may still do so at any
    * moment, and a restart does.

@@ -8,6 +8,7 @@ import { fromOtherHosts } from '../core/api/other-hosts.ts'
 import { paginateAll } from '../core/api/page.ts'
 import { isDryRun } from '../core/http/dry-run.ts'
 import { UserData } from '../model/guest/cloud-init.schema.ts'
+import { hasHealth } from '../model/guest/health.rules.ts'
 import { NewNic, VmNicUpdate } from '../model/vms/device-config.schema.ts'
 import {
   Vm,
@@ -74,12 +75,14 @@ export function vmRoutes(service: VmService, relations: RelationService): Routes
           .filter(isListed)
           .filter(vm => isWanted(vm.name, vm.state.hostId, vm.config))
           .filter(vm => query.power === undefined || vm.state.power === query.power)
+          .filter(vm => hasHealth(vm.state.guest, query))
         // Only the VMs of this page are described: that takes longest.
         const own = service
           .records()
           .filter(isListed)
           .filter(({ name, hostId, config }) => isWanted(name, hostId, config))
           .filter(record => query.power === undefined || service.powerOf(record) === query.power)
+          .filter(record => hasHealth(service.guests.healthOf(record.id), query))
         return await paginateAll(own, others, query, service.view)
       },
     })

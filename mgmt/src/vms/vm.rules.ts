@@ -52,7 +52,7 @@ export const VM_RULES: Record<VmVerb, Rule> = {
   convert: { states: OFF, reason: 'it is on; shut it down first' },
   attachDisk: { states: [...OFF, 'running', 'paused'], reason: 'its state is unknown' },
   detachDisk: { states: [...OFF, 'running'], reason: 'only a running guest can release a disk; resume it first' },
-  changeBus: { states: OFF, reason: 'it is on; shut it down to change the bus of a disk' },
+  changeBus: { states: OFF, reason: 'it is on; shut it down to change the bus or the order of disks' },
   removeCloudInit: {
     states: OFF,
     reason: 'it is on; shut it down to remove its cloud-init drive or its Ignition config',

@@ -30,9 +30,9 @@ import { holdDisputedVms } from './failover/ownership.ts'
 import { createPowerStates } from './failover/power-states.ts'
 import { type FailoverTimes, startAfterFailure } from './failover/start.ts'
 import { createFolderService, type FolderService } from './folders/folder.service.ts'
-import { createGuestAddresses } from './guest/addresses.ts'
 import { createAgents } from './guest/agent.ts'
 import { createGuestService, type GuestService } from './guest/guest.service.ts'
+import { createGuestReports } from './guest/reports.ts'
 import { createSeenAgents } from './guest/seen-agents.ts'
 import { createProxmoxBackups, type ProxmoxBackups } from './import/backups.ts'
 import { importFromUrl } from './import/from-url.ts'
@@ -42,7 +42,7 @@ import { importVm } from './import/vm.import.ts'
 import type { ImportClaim } from './incoming/incoming.port.ts'
 import { createLayouts } from './layout/layouts.ts'
 import { createVm, deleteVm, previewVm } from './lifecycle/vm.create.ts'
-import { previewUpdate, updateVm } from './lifecycle/vm.edit.ts'
+import { editCloudInit, previewUpdate, updateVm } from './lifecycle/vm.edit.ts'
 import { createMetricsMoves, type MovedMetrics } from './metrics/moves.ts'
 import { createSampler, type Sampler } from './metrics/sampler.ts'
 import { createDiskMoves, type DiskMoves } from './migration/disks/disk-moves.ts'
@@ -192,12 +192,12 @@ export function createVmService(
   const importClaims = new Map<string, ImportClaim>()
   const holderOf = (volumeId: string) =>
     options.standbyOf?.(volumeId) ?? importClaims.values().find(claim => claim.volumeIds.includes(volumeId))?.holder
-  const checks = createChecks(records, storage, networks, hosts, folders, maintenance, { holderOf })
   const seenAgents = createSeenAgents(core)
   const agentOf = createAgents(driver, seenAgents.note, id => records.find(id) ?? {})
   const runningIds = () => [...records.all()].map(({ id }) => id).filter(id => observer.get(id)?.power === 'running')
   const notifyUpdated = (id: string) => core.events.resource('vms', id, 'updated')
-  const guestAddresses = createGuestAddresses(core.workers, driver, { agentOf, runningIds, configOf, notifyUpdated })
+  const reports = createGuestReports(core.workers, driver, { agentOf, runningIds, notifyUpdated })
+  const checks = createChecks(records, storage, networks, hosts, folders, maintenance, { holderOf }, reports)
   const { isSuperseded = async () => false } = options
   const around = { placement, protection, isSuperseded, claims: storage.claims }
   const gateContext = { ...around, core, records, driver, snapshotsOf: snapshotStore.ofVm }
@@ -206,7 +206,7 @@ export function createVmService(
     records,
     observer,
     checks,
-    guestAddresses,
+    reports,
     layouts,
     sampler: { ...sampler, forget: metricsMoves.forget },
     follow: changes.follow,
@@ -256,7 +256,7 @@ export function createVmService(
     },
     options.failoverTimes,
   )
-  const guests = createGuestService(context, agentOf)
+  const guests = createGuestService(context, agentOf, reports, (...edit) => editCloudInit(context, ...edit))
   const backups = createVmBackups({ ...context, networks, guests, agentOf }, options.repositories)
   const bin = createVmBin({ ...backups.context, snapshots, noteAgent: seenAgents.note }, snapshotStore, placement)
   const repairs = createRepairs(context, snapshots, backups)
@@ -299,7 +299,7 @@ export function createVmService(
       context.follow(context.memory.noteKill)
       sampler.start()
       metricsMoves.start()
-      guestAddresses.start()
+      guests.follow()
       const parts = { networks, layouts, customiser, diskMoves, autostart, migration, failover, schedules, snapshots }
       startBackgroundWork(context, repaired.promise, { ...parts, windowsSetup })
     },

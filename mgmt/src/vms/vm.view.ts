@@ -6,11 +6,13 @@ import { heldSizeOf } from '../model/resource-pools/held-size.rules.ts'
 import type { VmDisk, VmShownDisk } from '../model/vms/device-config.schema.ts'
 import type { PowerState, Vm, VmConfig, VmShownConfig, VmState } from '../model/vms/vm.schema.ts'
 import type { Volume } from '../storage/storage.schema.ts'
+import { PENDING_EDIT } from './cloud-init/adapters.rules.ts'
 import { shownCloudInit } from './cloud-init/cloud-init.ts'
 import { wasAttached } from './devices/attached.rules.ts'
 import { busOf, modelOf } from './devices/devices.rules.ts'
 import { serialOf } from './devices/serial.rules.ts'
 import { hardwareOf } from './domain-xml/spec.ts'
+import { addressesOfVm } from './guest/addresses.rules.ts'
 import { describeDrift, pendingChanges } from './hardware/hardware.ts'
 import { withEffectiveValues } from './hardware/vm.settings.ts'
 import { withCurrentDefaults } from './vlans/open-ports.rules.ts'
@@ -43,6 +45,9 @@ export interface ViewContext extends ConfigContext {
   customisationProblem?: string | undefined
   /** A guest agent has responded in it before. */
   hasAgent?: boolean
+  guest?: VmState['guest']
+  /** The running guest lacks an edit of its cloud-init settings. */
+  hasPendingEdit?: boolean
   highAvailability?: VmState['highAvailability']
   /** The fencing guard has paused its process, so the hypervisor still reports it as running, or not at all. */
   isFenced?: boolean
@@ -167,9 +172,10 @@ function stablePartsOf(stored: VmConfig, around: ConfigContext): StableParts {
 
 /** A VM whose host does not respond: its guest may be running. */
 export const viewOfUnreachable = (record: StoredVm, host: SilentHost, volumeOf: ConfigContext['volumeOf']): Vm => {
-  const nothing = { observed: undefined, hypervisorKnown: false, hostRefusal: undefined, addresses: [], taskId: null }
+  const nothing = { observed: undefined, hypervisorKnown: false, hostRefusal: undefined, taskId: null }
+  const addresses = addressesOfVm(record.config, () => [])
   const idle = { isShuttingDown: false, drift: undefined, cpuPercent: null, memoryUsedMiB: null }
-  const vm = viewOf(record, { ...nothing, ...idle, hostName: host.name, volumeOf })
+  const vm = viewOf(record, { ...nothing, ...idle, addresses, hostName: host.name, volumeOf })
   return { ...vm, state: { ...vm.state, problem: host.problem } }
 }
 
@@ -195,8 +201,8 @@ export function viewOf(record: StoredVm, around: ViewContext): Vm {
       taskId: around.taskId,
       problem: problemOf(record, around),
       ...(around.startLock && { startLock: around.startLock }),
-      restartRequired: around.observed?.restartRequired ?? false,
-      pending: pendingOf(around.observed),
+      restartRequired: Boolean(around.observed?.restartRequired || around.hasPendingEdit),
+      pending: around.hasPendingEdit ? [...pendingOf(around.observed), PENDING_EDIT] : pendingOf(around.observed),
     },
     ...inProjectOf(record),
     createdAt: record.createdAt,
@@ -206,6 +212,7 @@ export function viewOf(record: StoredVm, around: ViewContext): Vm {
   const heldSize = heldSizeOf(record.config, around.observed?.live)
   if (heldSize) vm.state.heldSize = heldSize
   if (around.hasAgent) vm.state.guestAgent = true
+  if (around.guest) vm.state.guest = around.guest
   if (around.highAvailability) vm.state.highAvailability = around.highAvailability
   // High availability also knows obstacles that no record shows.
   const isStuck = around.highAvailability?.protected === false && !around.highAvailability.eligible

@@ -45,6 +45,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'recycle-bin': 5,
   'expiring-snapshots': 5,
   'expiring-grants': 5,
+  'guest-upkeep': 5,
 }
 
 const ApiInfo = z

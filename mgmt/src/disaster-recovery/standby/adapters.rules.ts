@@ -1,7 +1,7 @@
+import { networksOf, withNetworks } from '../../model/guest/networks.rules.ts'
 import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { Manifest } from '../../vms/backup/contents.rules.ts'
-import { networksOf, withNetworks } from '../../vms/cloud-init/networks.rules.ts'
 import type { FailoverAdapter, Mappings } from './mappings.schema.ts'
 import { mappingOf } from './standby.rules.ts'
 

@@ -1,10 +1,10 @@
 import { contains, formatAddress, isAddress, parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import { CLOUD_INIT_LIMITS } from '../../model/guest/cloud-init.rules.ts'
+import { type AdapterNetwork, networksOf, withNetworks } from '../../model/guest/networks.rules.ts'
 import { rawFormatOf } from '../../model/guest/raw-user-data.rules.ts'
 import type { VmNic } from '../../model/vms/device-config.schema.ts'
 import type { Manifest } from '../../vms/backup/contents.rules.ts'
 import type { AddressMapping, FormerAddresses } from '../../vms/backup/origin.schema.ts'
-import { type AdapterNetwork, networksOf, withNetworks } from '../../vms/cloud-init/networks.rules.ts'
 import type { FailoverAddress, Mappings } from './mappings.schema.ts'
 import { sameName } from './standby.rules.ts'
 

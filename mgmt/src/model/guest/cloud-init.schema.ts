@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { NameServer } from '../../core/api/address.schema.ts'
-import { Timestamp } from '../../core/api/common.schema.ts'
+import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { open, readOnly } from '../../core/api/field-marks.ts'
 import { withPrefixLength } from '../../core/lib/ip.ts'
 import { GUEST_USER, HOST_NAME, CLOUD_INIT_LIMITS as LIMITS, PACKAGE } from './cloud-init.rules.ts'
@@ -120,8 +120,12 @@ export const StoredCloudInit = Form.extend({
   changedAt: Timestamp,
   /** The guest may have run: it keeps its SSH host keys when this is applied. */
   keepHostKeys: z.boolean(),
-  /** When a failover changed its networks, which the guest applies without the rest. */
+  /** When its adapters or their networks changed without an edit of these settings. */
   readdressedAt: Timestamp.optional(),
+  /** When a user last asked for all settings to be applied again. Requires level 5. */
+  repeatedAt: Timestamp.optional(),
+  /** The VM whose guest this one continues, as its restored copy. Requires level 5. */
+  instanceOf: Id.optional(),
 })
 export type StoredCloudInit = z.infer<typeof StoredCloudInit>
 

@@ -46,3 +46,11 @@ export function passwordProblem(password: string, user: string): string | undefi
   )
   return name && `Windows refuses a password that contains the user name "${name}".`
 }
+
+/** Why the drivers on a CD with this label must not be installed (issues 1453 and 1614 of virtio-win). */
+export function driverProblem(label = ''): string | undefined {
+  const build = Number(/^virtio-win-0\.1\.(\d+)/i.exec(label)?.[1])
+  return build >= 285 && build <= 294
+    ? `The storage drivers of virtio-win 0.1.${build} can return wrong data under load. Use 0.1.271, or 0.1.295 or later.`
+    : undefined
+}

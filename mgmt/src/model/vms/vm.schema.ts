@@ -18,9 +18,11 @@ import {
   CloudInit,
   CloudInitInput,
   GuestAccess,
+  GuestNetwork,
   StoredCloudInit,
 } from '../guest/cloud-init.schema.ts'
 import { Customisation, StoredCustomisation } from '../guest/customisation.schema.ts'
+import { AgentStatus, GuestHealth } from '../guest/health.schema.ts'
 import { WindowsCustomisation, WindowsInstallation } from '../guest/setup.schema.ts'
 import { Cpus, HardwareOptions, HardwareUpdate, MemoryMiB } from '../hardware/hardware.schema.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
@@ -78,6 +80,10 @@ const RestartElsewhere = open(z.boolean().optional()).meta({
   description: 'false keeps it off when its host fails; by default, high availability starts it on another one',
 })
 
+const SyncClock = open(z.boolean().optional()).meta({
+  description: 'false leaves the clock of the guest behind after a pause, a revert or a migration',
+})
+
 const MinMemoryMiB = adminOnly(MemoryMiB).nullable().optional().meta({
   description: 'memory that is never overcommitted, and that ballooning leaves to it; by default the limit decides',
 })
@@ -110,6 +116,7 @@ export const VmConfig = z.strictObject({
   protected: z.boolean().optional().meta({ description: 'cannot be deleted' }),
   startOrder: adminOnly(StartOrder).nullable().optional(),
   restartElsewhere: RestartElsewhere,
+  syncClock: SyncClock,
   folderId: FolderId,
   resourcePoolId: ResourcePoolId,
   cloudInit: StoredCloudInit.optional(),
@@ -156,7 +163,9 @@ export const VmState = z.strictObject({
   memoryConsumedMiB: z.number().optional().meta({
     description: "host memory that a running VM occupies, including the guest's file cache and QEMU's overhead",
   }),
-  addresses: z.array(z.string()).meta({ description: 'IP addresses learnt from DHCP leases or the guest agent' }),
+  addresses: z
+    .array(z.string())
+    .meta({ description: 'static, leased and reported IP addresses, in the order of the adapters' }),
   taskId: Id.nullable().meta({ description: 'task that holds the VM locked' }),
   problem: z.string().nullable().meta({ description: 'what is wrong and what to do, if anything' }),
   startLock: z.enum(['failing-over', 'superseded']).optional().meta({
@@ -168,6 +177,7 @@ export const VmState = z.strictObject({
     description: 'what the running guest has, if that is more than the config says; quotas and placement count it',
   }),
   guestAgent: z.boolean().optional().meta({ description: 'true when a guest agent has responded in it before' }),
+  guest: GuestHealth.optional().meta({ description: 'of a running VM, from a minute after its start at the latest' }),
   highAvailability: z
     .strictObject({
       protected: z.boolean(),
@@ -229,6 +239,7 @@ export const VmCreate = z.strictObject({
   protected: open(VmConfig.shape.protected),
   startOrder: VmConfig.shape.startOrder,
   restartElsewhere: RestartElsewhere,
+  syncClock: SyncClock,
   folderId: FolderId,
   resourcePoolId: ResourcePoolId,
   cloudInit: open(CloudInitInput)
@@ -272,7 +283,8 @@ export const VmUpdate = z.strictObject({
   cdromImageId: refersTo('images', Id).nullable().optional(),
   driversImageId: DriversImageId,
   disks: open(z.array(VmDiskEntry).max(LIMITS.disks.max).optional()).meta({
-    description: 'all disks in their order, each with its id or name; changes their names, buses and limits',
+    description:
+      'all disks, each with its id or name; changes their names, buses and limits. The first one boots; their order can change while the VM is off',
   }),
   nics: open(z.array(VmNicEntry).max(LIMITS.nics.max).optional()).meta({
     description: 'all network adapters in their order, each with its id or name; their MAC addresses cannot change',
@@ -289,8 +301,10 @@ export const VmUpdate = z.strictObject({
       'order in which the VMs with `autostart` start with their host; they are shut down in the opposite order',
   }),
   restartElsewhere: open(z.boolean().nullish()).meta(RestartElsewhere.meta() ?? {}),
+  syncClock: open(z.boolean().nullish()).meta(SyncClock.meta() ?? {}),
   cloudInit: open(CloudInitInput).nullish().meta({
-    description: 'applied when the VM is next started; null removes it from a VM that is off',
+    description:
+      'the guest applies what has changed, at the latest at its next start; null removes it from a VM that is off',
   }),
   customisation: open(Customisation).nullish().meta({
     description: 'null connects a clone to its networks with the identity of its original',
@@ -328,8 +342,12 @@ export const VmClone = z.strictObject({
     description: 'distribute the clones evenly over all suitable hosts, instead of `hostId`; needs a shared pool',
   }),
   addresses: open(z.union([z.literal('dhcp'), z.array(AddressWithPrefix).min(1).max(LIMITS.clones)]).optional()).meta({
-    description: 'needed when the VM got a fixed IP address by cloud-init: one for each clone, or `dhcp`',
+    description: 'static addresses by cloud-init, one for each clone, or `dhcp`; needed when the source has one',
   }),
+  gateways: open(GuestNetwork.shape.gateways.unwrap().optional()).meta({
+    description: 'for `addresses`; those of the source, or of a NAT or overlay network, when absent',
+  }),
+  nameServers: open(GuestNetwork.shape.nameServers.unwrap().optional()).meta({ description: 'likewise' }),
   otherAddresses: open(
     z
       .array(z.union([z.literal('dhcp'), z.array(AddressWithPrefix).min(1).max(LIMITS.clones)]))
@@ -364,6 +382,13 @@ export const VmListQuery = ProjectListQuery.extend({
   power: open(PowerState).optional(),
   hostId: refersTo('hosts', Id).optional(),
   folderId: refersTo('folders', Id).optional().meta({ description: 'in this folder, or in one that is in it' }),
+  agent: open(AgentStatus).optional().meta({ description: 'running, with this status of its guest agent' }),
+  minFileSystemPercent: open(z.coerce.number().int().min(0).max(100).optional()).meta({
+    description: 'with a file system in the guest that is at least this full',
+  }),
+  minClockOffsetSeconds: open(z.coerce.number().int().min(0).optional()).meta({
+    description: 'with a clock that is at least this far ahead or behind',
+  }),
   tag: open(Repeatable(Tags).optional()).meta({ description: 'with this tag; repeated, with all of them' }),
 })
 export const VmList = listOf(Vm)

@@ -5,6 +5,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { HealthReport } from '../../host/health/health.schema.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import type { AlertKind } from '../../model/alerts/alert.schema.ts'
+import { FULL_PERCENT } from '../../model/guest/health.rules.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import { commitProblems, pathProblems } from './cluster-health.rules.ts'
@@ -37,7 +38,7 @@ import { nvmeProblems } from './storage-paths.rules.ts'
 import { failedTaskProblems, failoverProblems, restartProblems } from './tasks.rules.ts'
 import { feedProblems } from './update-feed.rules.ts'
 import { upsProblems } from './ups.rules.ts'
-import { deepChainProblems, hungVmProblems, staleSnapshotProblems } from './vm-health.rules.ts'
+import { deepChainProblems, fullFileSystemProblems, hungVmProblems, staleSnapshotProblems } from './vm-health.rules.ts'
 import { workerProblems } from './workers.rules.ts'
 import { delayProblems, zoneQuorumProblems } from './zones.rules.ts'
 
@@ -211,9 +212,10 @@ export function ownSources(
       async check() {
         const stopped = port.vmsIn('crashed', 'paused').flatMap(problems.vmProblems)
         const found = [...stopped, ...port.vmsIn('unknown').flatMap(hungVmProblems)]
+        const full = port.vmsWith({ minFileSystemPercent: FULL_PERCENT }).flatMap(fullFileSystemProblems)
         // The guard pauses and kills VMs that run on other hosts by now.
         const judged = found.map(async each => ({ ...each, isInDoubt: await port.mayHaveFailedOver(each.resource.id) }))
-        return [...(await Promise.all(judged)), ...(await port.vmsAtRisk()).map(riskProblem)]
+        return [...(await Promise.all(judged)), ...full, ...(await port.vmsAtRisk()).map(riskProblem)]
       },
     },
     'backing files': {

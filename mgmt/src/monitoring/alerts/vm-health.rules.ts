@@ -1,4 +1,5 @@
 import { formatSize } from '../../core/lib/size.ts'
+import { FULL_PERCENT } from '../../model/guest/health.rules.ts'
 import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import type { Vm } from '../../model/vms/vm.schema.ts'
 import type { Volume } from '../../storage/storage.schema.ts'
@@ -14,6 +15,14 @@ export function hungVmProblems(vm: Vm): Problem[] {
   if (vm.state.problem !== NOT_RESPONDING.problem) return []
   const title = `${vm.name} is not responding`
   return [{ ...ofVm(vm, 'hung'), severity: 'critical', title, message: vm.state.problem, raiseAfter: 15 }]
+}
+
+export function fullFileSystemProblems(vm: Vm): Problem[] {
+  const fullest = vm.state.guest?.fullestFileSystem
+  if (!fullest || fullest.usedPercent < FULL_PERCENT) return []
+  const title = `A file system of ${vm.name} is nearly full`
+  const message = `${fullest.mountPoint} is ${fullest.usedPercent} % full. Delete files in the guest, or grow its disk.`
+  return [{ ...ofVm(vm, 'file system'), page: `/vms/${vm.id}?tab=guest`, severity: 'warning', title, message }]
 }
 
 /** VMs with more backing files than are supported, as older data can have. */

@@ -9,10 +9,13 @@ const [MIB, GIB] = [1024 ** 2, 1024 ** 3]
 const recorded = <Series extends string>(series: readonly Series[]) =>
   shownSeries(series).filter((name): name is Exclude<ShownSeries<Series>, 'memoryUsedMiB'> => name !== 'memoryUsedMiB')
 
+/** They require level 5. */
+export const OF_AGENTS = ['fileSystemPercent', 'clockOffsetSeconds', 'agentRespondingPercent'] as const
+
 /** Every series that is recorded, and what is derived from them. */
 export const METRICS_OF = {
   hosts: [...recorded(HOST_SERIES), 'memoryPercent'],
-  vms: [...recorded(VM_SERIES), 'memoryPercent', 'memoryUsedBytes', 'pressurePercent'],
+  vms: [...recorded(VM_SERIES), 'memoryPercent', 'memoryUsedBytes', 'pressurePercent', ...OF_AGENTS],
   pools: [...recorded(POOL_SERIES), 'usedPercent', 'freeBytes', 'provisionedPercent', 'untilFullDays'],
 } as const
 export type MetricTarget = keyof typeof METRICS_OF
@@ -45,6 +48,9 @@ export const METRICS: Record<MetricName, MetricInfo> = {
   netRxBytesPerSecond: metric('Network receive rate', 'MiB/s', MIB),
   netTxBytesPerSecond: metric('Network transmit rate', 'MiB/s', MIB),
   pressurePercent: metric('Pressure', '%'),
+  fileSystemPercent: metric('Fullest file system', '%'),
+  clockOffsetSeconds: metric('Clock offset', 's'),
+  agentRespondingPercent: metric('Guest agent responding', '%'),
   usedPercent: metric('Used space', '%'),
   usedBytes: metric('Used space in GiB', 'GiB', GIB),
   freeBytes: metric('Free space', 'GiB', GIB),
@@ -59,7 +65,7 @@ export const metricsOf = (target: MetricTarget): MetricName[] =>
 
 /** Those of which there is a history. */
 export const chartedMetrics = (target: 'hosts' | 'vms'): MetricName[] =>
-  metricsOf(target).filter(name => name !== 'pressurePercent')
+  metricsOf(target).filter(name => ![...OF_AGENTS, 'pressurePercent'].includes(name))
 
 export function formatMetric(name: MetricName, value: number): string {
   const { unit, factor } = METRICS[name]

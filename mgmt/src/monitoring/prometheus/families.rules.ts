@@ -94,6 +94,21 @@ export function vmFamilies(
       ['memory_wait_seconds_total', "Time stalled on the host's memory.", of => of.counters.memoryWaitSeconds],
       ['disk_wait_seconds_total', 'Total duration of reads, writes and flushes.', of => of.counters.diskWaitSeconds],
       ['swap_in_bytes_total', 'Bytes that the guest read from swap.', of => of.counters.swapInBytes],
+      [
+        'guest_agent_up',
+        'Whether its guest agent responds.',
+        ({ state: { guest } }) => guest && Number(guest.agent === 'responding'),
+      ],
+      [
+        'guest_clock_offset_seconds',
+        "How far the guest's clock is ahead.",
+        ({ state }) => state.guest?.clockOffsetSeconds ?? undefined,
+      ],
+      [
+        'guest_file_system_used_ratio',
+        'Use of the fullest file system.',
+        ({ state }) => (state.guest?.fullestFileSystem ? state.guest.fullestFileSystem.usedPercent / 100 : undefined),
+      ],
       ['pressure_ratio', 'How much it is held back; it is slow from 0.1.', of => of.pressure && of.pressure / 100],
     ]),
   ]

@@ -25,6 +25,7 @@ const adapter = (projectId: string, { id: networkId }: { id: string }, more: Par
   declared: [],
   leased: [],
   configured: [],
+  isConnected: true,
   ...more,
 })
 const sceneOf = (adapters: SceneAdapter[], more: Partial<Scene> = {}): Scene => ({

@@ -1,6 +1,7 @@
 import type { Core } from '../../core/api/ports.ts'
 import { projectIdOf } from '../../core/api/project-id.ts'
-import { allSteps } from '../../core/lib/together.ts'
+import { allSteps, oneByOne } from '../../core/lib/together.ts'
+import { type Book, reservationsIn } from '../addresses/book.rules.ts'
 import type { Claimant, ClaimingVm } from '../overlay/claims.rules.ts'
 import { type Shares, sendersOf, shareOf, sharesOf } from './connections/connections.rules.ts'
 import { type IsolationFindings, limitedIn } from './findings.rules.ts'
@@ -72,6 +73,11 @@ export function createIsolation(core: Core, driver: IsolationDriver, networks: N
       await allSteps(
         () => driver.checkPorts(plans),
         () => driver.limitReach(closed, closedSubnets(current)),
+        () =>
+          oneByOne(
+            current.networks.filter(({ config }) => config.type === 'nat'),
+            each => networks.reserve(each.id, reservationsIn(current, each)),
+          ),
       )
     },
   })
@@ -134,6 +140,8 @@ export function createIsolation(core: Core, driver: IsolationDriver, networks: N
     checkAddresses({ networkId, mac, addresses = [] }: Claimant, vm: ClaimingVm): void {
       if (scene) checkOwners(scene, { networkId, mac, declared: addresses, projectId: projectIdOf(vm) })
     },
+
+    book: async (): Promise<Book> => ({ ...(await records.read()), interfaces: scene?.interfaces ?? [] }),
 
     /** The adapters that have the exception. None before it can be stored, when earlier versions may be listening. */
     async exemptAdapterIds(): Promise<Set<string>> {

@@ -26,6 +26,7 @@ export interface SceneAdapter {
   readonly leased: readonly string[]
   /** By cloud-init. */
   readonly configured: readonly string[]
+  readonly isConnected: boolean
 }
 
 /** A port of Open vSwitch on this host. */

@@ -5,7 +5,7 @@ import { projectIdOf } from '../../core/api/project-id.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { type FollowOptions, openSingleton } from '../../core/kinds/record-store.ts'
-import { normalAddress } from '../../core/lib/ip.ts'
+import { staticAddressesOf } from '../../model/guest/networks.rules.ts'
 import { projectKind } from '../../model/projects/project.kind.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
 import { switchOf } from '../attachment.rules.ts'
@@ -25,7 +25,9 @@ const earlierRecord = defineRecord({
   scope: 'installation',
 })
 
-export type Networks = Pick<NetworkService, 'list' | 'leases' | 'infrastructure'> & { readonly uplinkBridge: string }
+export type Networks = Pick<NetworkService, 'list' | 'leases' | 'infrastructure' | 'reserve'> & {
+  readonly uplinkBridge: string
+}
 
 /** The part of the scene that is in the records. */
 export function sceneStore({ store, level }: Pick<Core, 'store' | 'level'>, service: Networks) {
@@ -65,19 +67,21 @@ export function sceneStore({ store, level }: Pick<Core, 'store' | 'level'>, serv
       }))
       const [all, leased] = [await vms.list(), await leases(networks)]
       const adapters = all.flatMap(vm => {
-        const { nics, cloudInit, template } = vm.config
-        const configured = [cloudInit?.network, ...(cloudInit?.otherNetworks ?? [])]
-        return (template ? [] : nics).map(({ id, networkId, mac, allowMacSpoofing, addresses = [] }, index) => ({
-          id,
-          vmId: vm.id,
-          projectId: projectIdOf(vm),
-          networkId,
-          mac,
-          allowMacSpoofing,
-          declared: addresses,
-          leased: leased.get(`${networkId} ${mac}`) ?? [],
-          configured: configured[index]?.addresses.flatMap(each => normalAddress(withoutLength(each)) ?? []) ?? [],
-        }))
+        const { nics, template } = vm.config
+        return (template ? [] : nics).map(
+          ({ id, networkId, mac, allowMacSpoofing, addresses = [], connected = true }, index) => ({
+            id,
+            vmId: vm.id,
+            projectId: projectIdOf(vm),
+            networkId,
+            mac,
+            allowMacSpoofing,
+            declared: addresses,
+            leased: leased.get(`${networkId} ${mac}`) ?? [],
+            configured: staticAddressesOf(vm.config, index),
+            isConnected: connected,
+          }),
+        )
       })
       return {
         networks,

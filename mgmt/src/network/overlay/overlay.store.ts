@@ -3,10 +3,13 @@ import { z } from 'zod'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { type FollowOptions, openRecords } from '../../core/kinds/record-store.ts'
+import { isInCidr } from '../../core/lib/ip.ts'
 import type { Store } from '../../core/store/store.ts'
+import { staticAddressesOf } from '../../model/guest/networks.rules.ts'
 import { memberRecord } from '../../model/members/member.kind.ts'
 import { migrationRecord } from '../../model/vms/migration.kind.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { overlayNetworkKind } from '../network.kind.ts'
 import { routerKind } from '../routers/router.kind.ts'
 import { vpnKind } from '../routers/vpn/vpn.kind.ts'
@@ -27,6 +30,13 @@ const hostRecord = defineRecord({
 })
 
 const ID_LENGTH = 36
+
+/** The address that cloud-init gives a guest only works in an overlay network if that assigns the same. */
+function staticToAssign(config: VmConfig, adapter: number): string | undefined {
+  const { addresses = [], connected = true } = config.nics[adapter] ?? {}
+  const isUndeclared = (address: string) => isIPv4(address) && !addresses.some(each => isInCidr(address, each))
+  return connected && !config.template ? staticAddressesOf(config, adapter).find(isUndeclared) : undefined
+}
 
 /** What overlay networks consist of, beside their own records. Changes by other hosts are never overwritten. */
 export function overlayStore(store: Store) {
@@ -84,8 +94,10 @@ export function overlayStore(store: Store) {
       const plan = all.some(({ config }) => config.nics.some(nic => nic.addresses))
         ? await this.addressPlan()
         : EMPTY_PLAN
-      const adapters = all.flatMap(({ id: vmId, name: vmName, projectId, hostId, config: { nics, tags } }) =>
-        nics.map(({ id, mac, networkId, addresses, fixedAddress, connected = true }) => ({
+      const hasStatic = all.some(({ config }) => config.cloudInit?.network || config.cloudInit?.otherNetworks)
+      const overlayIds = new Set(hasStatic ? (await overlays()).map(({ id }) => id) : [])
+      const adapters = all.flatMap(({ id: vmId, name: vmName, projectId, hostId, config, config: { nics, tags } }) =>
+        nics.map(({ id, mac, networkId, addresses, fixedAddress, connected = true }, index) => ({
           id,
           mac,
           networkId,
@@ -96,7 +108,7 @@ export function overlayStore(store: Store) {
               nics.map(nic => nic.networkId),
               addresses,
             )),
-          fixedAddress,
+          fixedAddress: fixedAddress ?? (overlayIds.has(networkId) ? staticToAssign(config, index) : undefined),
           connected,
           vmId,
           vmName,

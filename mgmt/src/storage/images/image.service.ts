@@ -110,8 +110,8 @@ export function createImageService(context: StorageContext): ImageService {
   const describe = async (imageId: string) => {
     const { name, phase, config } = await images.require(imageId)
     if (phase !== 'ready') throw notReady(name)
-    const { kind, virtualSizeBytes, bootFirmware } = config
-    return { name, kind, virtualSizeBytes, bootFirmware }
+    const { kind, virtualSizeBytes, bootFirmware, label } = config
+    return { name, kind, virtualSizeBytes, bootFirmware, ...(label && { label }) }
   }
   const imageHere = (imageId: string) =>
     placesOf(images, imageId).find(({ config }) => pools.ids().includes(config.poolId))?.id ?? imageId

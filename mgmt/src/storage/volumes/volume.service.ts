@@ -31,7 +31,7 @@ export interface VolumeService
     | 'volumeForVm'
     | 'describeVolume'
     | 'isAnyEncrypted'
-    | 'keepLimits'
+    | 'keepSettings'
     | 'deleteVolume'
     | 'volumesOwnedBy'
   > {
@@ -349,7 +349,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       if (record.phase !== 'ready') throw notReady(record.name)
       const driver = driverOf(record)
       // An older record can lack the file: then only the link names it.
-      const { limits, provisioning } = record.config
+      const { limits, serial, provisioning } = record.config
       const { path, format } = await driver.layers.behind(driver.currentFile(record))
       return {
         name: record.name,
@@ -357,6 +357,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         format,
         ...(provisioning === 'thick' && { isThick: true }),
         ...(limits && { limits }),
+        ...(serial && { serial }),
       }
     },
 
@@ -375,10 +376,14 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       return false
     },
 
-    async keepLimits(id, limits) {
-      const record = await volumes.get(id)
-      if (record === undefined || isDeepStrictEqual(record.config.limits, limits)) return
-      await volumes.update(id, ({ config: { limits: _, ...config } }) => ({ config: { ...config, limits } }))
+    async keepSettings(id, { limits, serial }) {
+      const [record, kept] = [await volumes.get(id), { limits, ...(context.core.level.current() >= 5 && { serial }) }]
+      if (
+        record === undefined ||
+        isDeepStrictEqual([record.config.limits, record.config.serial], [limits, kept.serial])
+      )
+        return
+      await volumes.update(id, ({ config }) => ({ config: { ...config, ...kept } }))
     },
 
     async deleteVolume(id) {

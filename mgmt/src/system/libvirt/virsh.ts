@@ -18,6 +18,9 @@ const SCREENSHOT_MS = 60_000
 /** The time that a working guest agent needs to respond, with the second that a slow host needs to start virsh. */
 const AGENT_SECONDS = 5
 const AGENT_MS = 15_000
+/** A longer reply counts as none. The output of commands and files are only limited by libvirt, to 4 MiB. */
+const MAX_AGENT_REPLY = 512 * 1024
+const LARGE_REPLIES = /^{"execute":"guest-(exec-status|file-read)"/
 /** libvirt allows an agent a minute to shut down its guest, and then presses the power button. */
 const GUEST_MS = 90_000
 
@@ -279,7 +282,9 @@ export class Virsh {
     const text = JSON.stringify(command).replace(/[\u007f-\uffff]/g, escaped)
     const args = [String(timeoutSeconds), domain, text]
     const asked = { name: 'qemu-agent-command', options: ['--timeout'], args }
-    const reply: unknown = JSON.parse(await this.#guests.run(asked, timeoutSeconds * 1000 + AGENT_MS))
+    const output = await this.#guests.run(asked, timeoutSeconds * 1000 + AGENT_MS)
+    if (output.length > MAX_AGENT_REPLY && !LARGE_REPLIES.test(text)) return undefined
+    const reply: unknown = JSON.parse(output)
     return typeof reply === 'object' && reply !== null && 'return' in reply ? reply.return : undefined
   }
 

@@ -9,6 +9,7 @@ import { type Step, transact } from '../../core/kinds/transaction.ts'
 import { checkLoss } from '../../core/loss/check-loss.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { networksOf, withNetworks } from '../../model/guest/networks.rules.ts'
 import { migrationRecord } from '../../model/vms/migration.kind.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
@@ -18,6 +19,7 @@ import { volumeKind } from '../../storage/storage.kind.ts'
 import type { Manifest } from '../backup/contents.rules.ts'
 import { planFolder, planGroups } from '../backup/restore/belongings.ts'
 import { networkFor, passes, projectFor, settingsFor } from '../backup/restore/settings.ts'
+import { notingAdapters } from '../cloud-init/adapters.rules.ts'
 import { withoutAddresses } from '../devices/device-config.ts'
 import { layoutRecord } from '../layout/layouts.ts'
 import { joiningGroups } from '../lifecycle/vm.groups.ts'
@@ -50,7 +52,7 @@ async function settingsOf(context: BinContext, manifest: Manifest, { newAddresse
   const omitted: { id: string; networkId: null }[] = []
   const refuse = (cause: unknown): never => {
     if (!(cause instanceof ApiError)) throw cause
-    const message = `${cause.message.replace(' Choose another.', '')} Remove it there, or restore the VM with new addresses.`
+    const message = `${cause.message.replace(/ Choose another.*/, '')} Remove it there, or restore the VM with new addresses.`
     throw new ApiError('in_use', message, { details: { field: 'newAddresses' }, cause })
   }
   for (const { id, mac, networkId } of manifest.config.nics) {
@@ -68,9 +70,28 @@ async function settingsOf(context: BinContext, manifest: Manifest, { newAddresse
     if (!isFree) notes.push(`An address of the adapter ${nic.mac} is taken, so it gets a new one`)
     nics.push(isFree ? nic : withoutAddresses(nic))
   }
+  const config = { ...adapted.config, nics }
+  for (const [index, { mac }] of nics.entries()) {
+    const { cloudInit } = config
+    if (cloudInit === undefined) break
+    const networks = networksOf(cloudInit)
+    const alone = withNetworks(
+      cloudInit,
+      networks.map((each, at) => (at === index ? each : null)),
+    )
+    const check = () => checks.staticAddresses({ ...vm, configs: [{ ...config, cloudInit: alone }], isRestored: true })
+    if (!newAddresses) await check().catch(refuse)
+    else if (!(await passes(check))) {
+      notes.push(`The static address of the adapter ${mac} is taken, so it uses DHCP`)
+      config.cloudInit = withNetworks(cloudInit, networks.with(index, null))
+    }
+  }
   // Its disks have not gone back in time, so its guest need not react.
   const { generationId } = manifest.config
-  return { config: { ...adapted.config, nics, generationId }, notes: [...notes, ...adapted.notes] }
+  return {
+    config: notingAdapters(adapted.config, { ...config, generationId }, new Date().toISOString()),
+    notes: [...notes, ...adapted.notes],
+  }
 }
 
 /** Terraform deletes some volumes after their VM, so those have entries of their own. */

@@ -1,7 +1,16 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { contains, formatAddress, isSubnet, parseAddress, parseSubnet } from '../../core/lib/ip.ts'
+import {
+  contains,
+  formatAddress,
+  isInCidr,
+  isSubnet,
+  normalCidr,
+  parseAddress,
+  parseSubnet,
+  versionOf,
+} from '../../core/lib/ip.ts'
+import type { AdapterNetwork as Network } from '../../model/guest/networks.rules.ts'
 import type { VmClone } from '../../model/vms/vm.schema.ts'
-import type { AdapterNetwork as Network } from '../cloud-init/networks.rules.ts'
 
 /** Addresses of clones. Pure, and shared with the UI. */
 
@@ -20,49 +29,56 @@ export function consecutiveAddresses(first: string, count: number): string[] | u
   return Array.from({ length: count }, (_, index) => `${formatAddress(begin + index)}/${subnet.prefix}`)
 }
 
-/** Addresses for the clones of a VM: one for each, or DHCP. */
-type Wanted = 'dhcp' | readonly string[] | undefined
+type Routing = Pick<NonNullable<Network>, 'gateways' | 'nameServers'>
 
-/**
- * The network settings of an adapter in each clone of a VM. A static address is never copied, because it would
- * conflict. `taken` are the addresses of other VMs.
- */
-export function networksOfClones(
-  network: Network,
-  wanted: Wanted,
-  count: number,
-  taken: ReadonlySet<string>,
-  adapter = 0,
-): Network[] {
-  const field = adapter === 0 ? 'addresses' : `otherAddresses.${adapter - 1}`
+export interface SourceAdapter {
+  network: Network
+  /** What its network tells guests by DHCP, if this installation manages that. */
+  routing?: Routing | undefined
+}
+
+type Wanted = Pick<VmClone, 'addresses' | 'otherAddresses' | 'gateways' | 'nameServers' | 'count'>
+
+export const addressField = (adapter: number): string => (adapter === 0 ? 'addresses' : `otherAddresses.${adapter - 1}`)
+
+const reaches = (addresses: readonly string[], gateway: string) =>
+  addresses.some(each => isInCidr(gateway, normalCidr(each) ?? each))
+
+/** The network settings of an adapter in each clone. A static address is never copied, because it would conflict. */
+function networksOfClones({ network, routing }: SourceAdapter, adapter: number, request: Wanted): Network[] {
+  const { addresses, otherAddresses = [], count } = request
+  const wanted =
+    adapter === 0 ? addresses : (otherAddresses[adapter - 1] ?? (addresses === 'dhcp' ? 'dhcp' : undefined))
+  const refuse = (message: string, field = addressField(adapter)) =>
+    new ApiError('invalid_request', message, { details: { [field]: message } })
+  if (wanted === 'dhcp' || (network === null && wanted === undefined)) return Array<Network>(count).fill(null)
   const owner = adapter === 0 ? 'The VM' : `Network adapter ${adapter + 1}`
-  const refuse = (message: string) => new ApiError('invalid_request', message, { details: { [field]: message } })
-  if (network === null && Array.isArray(wanted)) throw refuse(`${owner} has no static address to replace.`)
-  if (network === null || wanted === 'dhcp') return Array<Network>(count).fill(null)
   if (wanted === undefined) throw refuse(`${owner} has a static IP address: give each clone its own, or choose "dhcp".`)
   if (wanted.length !== count) throw refuse(`Specify one address for each clone (${count}).`)
-  const all = wanted.map(hostPart)
-  const used = all.find((address, index) => taken.has(address) || all.indexOf(address) !== index)
-  if (used !== undefined) throw refuse(`${used} is already used by another VM.`)
-  return wanted.map(address => ({ ...network, addresses: [address] }))
-}
-
-/** The network settings of all adapters, for each clone of a VM. */
-export function adaptersOfClones(
-  networks: readonly Network[],
-  { addresses, otherAddresses = [], count }: Pick<VmClone, 'addresses' | 'otherAddresses' | 'count'>,
-  taken: ReadonlySet<string>,
-): Network[][] {
-  const used = new Set(taken)
-  const adapters = Array.from({ length: Math.max(networks.length, otherAddresses.length + 1) }, (_, adapter) => {
-    const others = otherAddresses[adapter - 1] ?? (addresses === 'dhcp' ? addresses : undefined)
-    const chosen = networksOfClones(networks[adapter] ?? null, adapter === 0 ? addresses : others, count, used, adapter)
-    for (const address of fixedAddresses(chosen)) used.add(address)
-    return chosen
+  const given: Pick<Wanted, 'gateways' | 'nameServers'> = adapter === 0 ? request : {}
+  const inherited = network ?? (adapter === 0 ? routing : { gateways: [], nameServers: [] })
+  const gateways = given.gateways ?? inherited?.gateways
+  if (gateways === undefined) throw refuse('The source uses DHCP. Specify the gateway of the clones.', 'gateways')
+  const nameServers = given.nameServers ?? inherited?.nameServers ?? []
+  return wanted.map(address => {
+    const isLost = (gateway: string) =>
+      versionOf(gateway) === versionOf(address) &&
+      reaches(network?.addresses ?? [], gateway) &&
+      !reaches([address], gateway)
+    const lost = given.gateways ? undefined : gateways.find(isLost)
+    if (lost)
+      throw refuse(`The gateway ${lost} of the source is not in the subnet of ${address}. Specify another.`, 'gateways')
+    return { addresses: [address], gateways, nameServers }
   })
-  return Array.from({ length: count }, (_, clone) => adapters.map(each => each[clone] ?? null))
 }
 
-/** Static addresses that VMs were given through cloud-init. */
-export const fixedAddresses = (networks: Iterable<Network | undefined>): Set<string> =>
-  new Set([...networks].flatMap(network => network?.addresses.map(hostPart) ?? []))
+/** The network settings of all adapters, for each clone of a VM. `adapters` is empty without cloud-init. */
+export function adaptersOfClones(adapters: readonly SourceAdapter[], wanted: Wanted): Network[][] {
+  const surplus = [wanted.addresses, ...(wanted.otherAddresses ?? [])].findLastIndex(Array.isArray)
+  if (surplus >= adapters.length) {
+    const message = `Static addresses need ${adapters.length === 0 ? 'cloud-init and a' : 'one more'} network adapter in the source.`
+    throw new ApiError('invalid_request', message, { details: { [addressField(surplus)]: message } })
+  }
+  const all = adapters.map((each, adapter) => networksOfClones(each, adapter, wanted))
+  return Array.from({ length: wanted.count }, (_, clone) => all.map(each => each[clone] ?? null))
+}

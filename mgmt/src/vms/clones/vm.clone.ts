@@ -7,11 +7,12 @@ import { times } from '../../core/quotas/quota.rules.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { StoredCloudInit } from '../../model/guest/cloud-init.schema.ts'
+import { type AdapterNetwork, networksOf, withNetworks } from '../../model/guest/networks.rules.ts'
 import type { VmClone, VmConfig } from '../../model/vms/vm.schema.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
 import { copyOfVolume } from '../../storage/volumes/intent.rules.ts'
 import { withAccess } from '../cloud-init/cloud-init.ts'
-import { type AdapterNetwork, networksOf, withNetworks } from '../cloud-init/networks.rules.ts'
 import { newMac } from '../context/vm.checks.ts'
 import { cloneNames, hostNameOfClone } from '../customisation/clone-names.rules.ts'
 import { type Customise, customisationOfClones } from '../customisation/of-clones.ts'
@@ -28,12 +29,27 @@ import { settingsToCopy } from '../restrictions/restrictions.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { adaptersOfClones, fixedAddresses } from './clone.rules.ts'
+import { adaptersOfClones, addressField, type SourceAdapter } from './clone.rules.ts'
 
 type Context = VmBasics & Pick<VmContext, 'checks' | 'forget' | 'hasAgent' | 'assertCan' | 'task'>
 
 /** Batch size for linked clones. Completed batches are kept when the task is cancelled. */
 const AT_ONCE = 16
+
+const withoutHistory = ({ instanceOf, repeatedAt, ...settings }: StoredCloudInit) => ({
+  ...settings,
+  keepHostKeys: false,
+})
+
+async function adaptersOf({ checks }: Context, { nics, cloudInit }: VmConfig): Promise<SourceAdapter[]> {
+  if (cloudInit === undefined) return []
+  const networks = networksOf(cloudInit)
+  const describe = async (_: unknown, at: number) => ({
+    network: networks[at] ?? null,
+    routing: nics[at] && (await checks.routing(nics[at].networkId)),
+  })
+  return await Promise.all(Array.from({ length: Math.max(nics.length, networks.length) }, describe))
+}
 
 /** The settings that are unique to each clone: addresses, host name, SSH host keys. Disks are added later. */
 function configOf(
@@ -52,7 +68,7 @@ function configOf(
     autostart: false,
     disks: [],
     nics,
-    ...(cloudInit && { cloudInit: withNetworks({ ...cloudInit, hostName, keepHostKeys: false }, networks) }),
+    ...(cloudInit && { cloudInit: withNetworks({ ...withoutHistory(cloudInit), hostName }, networks) }),
     ...(customise && { customisation: customise(hostName, nics) }),
   }
 }
@@ -135,9 +151,10 @@ export async function cloneVm(
   const { poolId } = wanted
   if (poolId !== undefined) checkLoss({ changes: source.disks.map(({ volumeId }) => copyOfVolume(volumeId, poolId)) })
 
-  const networksIn = ({ cloudInit }: VmConfig) => (cloudInit === undefined ? [] : networksOf(cloudInit))
-  const taken = fixedAddresses([...records.all()].flatMap(({ config }) => networksIn(config)))
-  const networks = adaptersOfClones(networksIn(source), wanted, taken)
+  const networks = adaptersOfClones(await adaptersOf(context, source), wanted)
+  const template = { ...source, ...(cloudInit && { cloudInit }) }
+  const configs = names.map((each, index) => configOf(template, each, networks[index] ?? [], customise))
+  await context.checks.staticAddresses({ projectId: original.projectId, configs, fieldOf: addressField })
 
   const clones: StoredVm[] = []
   const run = async (task: TaskContext) => {
@@ -185,13 +202,12 @@ export async function cloneVm(
     await onReady(clones, task)
   }
   try {
-    const create = async (each: string, index: number) => {
-      const config = configOf({ ...source, ...(cloudInit && { cloudInit }) }, each, networks[index] ?? [], customise)
+    const create = async (config: VmConfig, index: number) => {
       const { projectId, hostId } = original
-      const clone = { id: newId(), name: each, projectId, config, phase: 'creating', hostId } as const
+      const clone = { id: newId(), name: names[index] ?? name, projectId, config, phase: 'creating', hostId } as const
       clones[index] = await records.create(clone, { together: joiningGroupsOf(core, original.id, clone) })
     }
-    await together(names.map(create))
+    await together(configs.map(create))
     const more = clones.map(({ id, name }) => ({ kind: 'vms', id, name }) as const)
     const title = count === 1 ? `Clone ${original.name} to ${name}` : `Create ${count} clones of ${original.name}`
     const task = await context.task('vm.clone', title, original, by, run, { verbs: ['snapshot'], more })

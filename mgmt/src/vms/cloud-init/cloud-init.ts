@@ -4,6 +4,7 @@ import type { Core } from '../../core/api/ports.ts'
 import type { InProject } from '../../core/api/project-id.ts'
 import { hostNameFrom } from '../../model/guest/cloud-init.rules.ts'
 import type { CloudInit, CloudInitInput, GuestAccess, StoredCloudInit } from '../../model/guest/cloud-init.schema.ts'
+import { withNetworks } from '../../model/guest/networks.rules.ts'
 import {
   ignitionProblem,
   ineffectiveSetting,
@@ -12,7 +13,6 @@ import {
 } from '../../model/guest/raw-user-data.rules.ts'
 import { sshKeysOf, storedSshKeys } from '../../model/guest/ssh-key.rules.ts'
 import type { VmDriver } from '../vm.driver.ts'
-import { withNetworks } from './networks.rules.ts'
 import { userDataParser } from './user-data.parser.ts'
 
 /** Refuses a value like the validation of a schema would. */
@@ -69,7 +69,9 @@ export async function storedCloudInit(
     ...(rawUserData && { rawUserData }),
   }
   const stored = withNetworks({ ...form, ...storedSshKeys(sshKeys) }, networks)
-  const changed = { ...stored, changedAt: new Date().toISOString(), keepHostKeys: !vm.isNew }
+  const { repeatedAt, instanceOf } = current ?? {}
+  const history = { ...(repeatedAt && { repeatedAt }), ...(instanceOf && { instanceOf }) }
+  const changed = { ...stored, ...history, changedAt: new Date().toISOString(), keepHostKeys: !vm.isNew }
   if (current === undefined) return changed
   // Saved without a change, it must not be applied again.
   const { changedAt, keepHostKeys, readdressedAt } = current
@@ -94,7 +96,8 @@ export async function withAccess(
 
 /** The part that may be shown. */
 export function shownCloudInit(stored: StoredCloudInit): CloudInit {
-  const { passwordHash, userData, keepHostKeys: _, sshKeysWithOptions: __, readdressedAt: _at, ...form } = stored
+  const { passwordHash, userData, keepHostKeys, sshKeysWithOptions, readdressedAt, repeatedAt, instanceOf, ...form } =
+    stored
   const userDataFormat = rawFormatOf(stored)
   return {
     ...form,

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -88,21 +88,10 @@ describe('the machine id of a guest', () => {
   })
 })
 
-test('new addresses after a failover make a new instance, which skips what has run with the same settings', async () => {
-  const moved = files({ readdressedAt: '2027-01-01T00:00:00.000Z' })
-  const [before, after] = [files(), moved].map(seed => parsed(seed['meta-data'])['instance-id'])
-  expect(after).not.toBe(before)
-  const root = await mkdtemp(join(tmpdir(), 'lqx-readdress-'))
-  const marks = { [before]: 'config_runcmd', [`${VM}-1`]: 'config_of_other_settings', [after]: 'config_own' }
-  for (const [instance, mark] of Object.entries(marks)) {
-    await mkdir(join(root, 'instances', instance, 'sem'), { recursive: true })
-    await writeFile(join(root, 'instances', instance, 'sem', mark), '')
-  }
-  await symlink(join(root, 'instances', after), join(root, 'instance'))
-  const [shell, option, script] = parsed(moved['user-data']).bootcmd.at(-1)
-  await exec(shell, [option, script.replace('/var/lib/cloud', root)])
-  expect(await readdir(join(root, 'instance/sem'))).toEqual(['config_own', 'config_runcmd'])
-  await rm(root, { recursive: true })
+test('other adapters make a new instance, and settings of an earlier version keep theirs', () => {
+  const idOf = (seed: Record<string, string>) => parsed(seed['meta-data'])['instance-id']
+  expect(idOf(files())).toBe(`${VM}-${Date.parse(CLOUD_INIT.changedAt)}`)
+  expect(idOf(files({ readdressedAt: '2027-01-01T00:00:00.000Z' }))).toBe(`${idOf(files())}-1798761600000`)
 })
 
 test('fixed addresses belong to one adapter, the others use DHCP', () => {
@@ -124,12 +113,23 @@ test('fixed addresses belong to one adapter, the others use DHCP', () => {
         ],
         nameservers: { addresses: ['9.9.9.9'] },
       },
-      eth1: { match: { macaddress: NICS[1]?.mac }, 'set-name': 'eth1', ...DHCP, optional: true },
+      eth1: {
+        match: { macaddress: NICS[1]?.mac },
+        'set-name': 'eth1',
+        ...DHCP,
+        'dhcp4-overrides': { 'route-metric': 1001 },
+        optional: true,
+      },
     },
   })
   const second = { addresses: ['198.51.100.2/24'], gateways: ['198.51.100.1'], nameServers: [] }
   expect(parsed(files({ otherNetworks: [second] })['network-config']).ethernets).toEqual({
-    eth0: { match: { macaddress: NICS[0]?.mac }, 'set-name': 'eth0', ...DHCP },
+    eth0: {
+      match: { macaddress: NICS[0]?.mac },
+      'set-name': 'eth0',
+      ...DHCP,
+      'dhcp4-overrides': { 'route-metric': 100 },
+    },
     eth1: {
       match: { macaddress: NICS[1]?.mac },
       'set-name': 'eth1',

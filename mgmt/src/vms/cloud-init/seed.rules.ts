@@ -1,10 +1,11 @@
 import { contains, isAddress, parseAddress, parseSubnet } from '../../core/lib/ip.ts'
 import type { StoredCloudInit } from '../../model/guest/cloud-init.schema.ts'
+import { type AdapterNetwork, networksOf } from '../../model/guest/networks.rules.ts'
 import { rawFormatOf } from '../../model/guest/raw-user-data.rules.ts'
 import { sshKeysOf } from '../../model/guest/ssh-key.rules.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { RENEW_MACHINE_ID } from '../guest/machine-id.rules.ts'
-import { type AdapterNetwork, networksOf } from './networks.rules.ts'
+import { editsScript } from './edits.rules.ts'
 import { type FormConfig, mergePlan } from './user-data/merge.rules.ts'
 import { CLOUD_CONFIG, type Part } from './user-data/parts.parse.ts'
 import { readUserData } from './user-data/user-data.parse.ts'
@@ -40,16 +41,10 @@ if command -v systemd-machine-id-setup >/dev/null; then
 fi
 ls | grep -v '^${vmId}-' | xargs rm -rf`
 
-const settingsIdOf = (vmId: string, { changedAt }: StoredCloudInit): string => `${vmId}-${Date.parse(changedAt)}`
+const ownerOf = (vmId: string, { instanceOf = vmId }: StoredCloudInit): string => instanceOf
 
-/**
- * cloud-init only applies other networks to a new instance, for which it would also reset passwords and host keys, and run
- * the user's commands again. It skips each module for which it finds the mark of an earlier run.
- */
-const skipWhatRan = (settingsId: string): string =>
-  `cd /var/lib/cloud && for mark in instances/${settingsId}*/sem/config_*; do
-  [ ! -e "$mark" ] || [ -e "instance/sem/\${mark##*/}" ] || cp "$mark" instance/sem/
-done`
+/** Without a key, the password is the only way to log in. */
+const allowsSshPassword = (wanted: StoredCloudInit) => wanted.passwordHash !== null && sshKeysOf(wanted).length === 0
 
 /** The settings of the form, as cloud-config. */
 function cloudConfig(vmId: string, wanted: StoredCloudInit): FormConfig {
@@ -76,16 +71,12 @@ function cloudConfig(vmId: string, wanted: StoredCloudInit): FormConfig {
         ...(sshKeys.length > 0 && { ssh_authorized_keys: sshKeys }),
       },
     ],
-    // Without a key, the password is the only way to log in.
-    ...(passwordHash !== null && sshKeys.length === 0 && { ssh_pwauth: true }),
+    ...(allowsSshPassword(wanted) && { ssh_pwauth: true }),
     // When the settings are applied again, cloud-init would give the guest a new identity, which SSH clients reject.
     ...(keepHostKeys && { ssh_deletekeys: false }),
     ...(install.length > 0 && { package_update: true, packages: install }),
     // Before any installed software uses the machine id.
-    bootcmd: [
-      ['sh', '-c', ownMachineId(vmId)],
-      ...(wanted.readdressedAt ? [['sh', '-c', skipWhatRan(settingsIdOf(vmId, wanted))]] : []),
-    ],
+    bootcmd: [['sh', '-c', ownMachineId(ownerOf(vmId, wanted))]],
     runcmd: [NEED_BASH, ...(guestAgent ? [START_AGENT] : [])],
   }
 }
@@ -131,15 +122,17 @@ function networkConfig(networks: readonly AdapterNetwork[], nics: VmConfig['nics
     // The guest boots without waiting for its further adapters.
     const found = { match: { macaddress: mac }, 'set-name': name, ...(index > 0 && { optional: true }) }
     const wanted = networks[index] ?? null
+    // The gateway of the first adapter takes precedence.
+    const metric = index === 0 ? 100 : 1000 + index
     // Otherwise a clone requests the address of its original until it has a machine id of its own.
-    if (wanted === null) return [name, { ...found, dhcp4: true, 'dhcp-identifier': 'mac' }]
+    if (wanted === null)
+      return [name, { ...found, dhcp4: true, 'dhcp-identifier': 'mac', 'dhcp4-overrides': { 'route-metric': metric } }]
     const { addresses, gateways, nameServers } = wanted
     const routes = gateways.map(via => ({
       // Some versions reject `default`, and the whole network configuration with it.
       to: isAddress(via) ? '0.0.0.0/0' : '::/0',
       via,
-      // The gateway of the first adapter takes precedence.
-      ...(index > 0 && { metric: 1000 + index }),
+      ...(index > 0 && { metric }),
       // Hosting providers assign single addresses with a gateway outside of their subnet.
       ...(isAddress(via) && !addresses.some(address => isIn(address, via)) && { 'on-link': true }),
     }))
@@ -148,20 +141,44 @@ function networkConfig(networks: readonly AdapterNetwork[], nics: VmConfig['nics
   return { version: 2, ethernets: Object.fromEntries(ethernets) }
 }
 
+/** Undefined for guests that have no cloud-init. */
+function scriptFor(when: 'at-boot' | 'at-once', vmId: string, nics: VmConfig['nics'], wanted: StoredCloudInit) {
+  const format = rawFormatOf(wanted)
+  if (format === 'talos' || format === 'ignition') return undefined
+  const { user, passwordHash, hostName, packages, guestAgent, userData, repeatedAt } = wanted
+  return editsScript(when, {
+    instance: ownerOf(vmId, wanted),
+    since: repeatedAt ? Date.parse(repeatedAt) : 0,
+    access: format ? null : { user, keys: sshKeysOf(wanted), hash: passwordHash },
+    allowsSshPassword: allowsSshPassword(wanted),
+    ethernets: networkConfig(networksOf(wanted), nics).ethernets,
+    commands: [NEED_BASH, START_AGENT],
+    rest: JSON.stringify([hostName, packages, guestAgent, userData, format]),
+  })
+}
+
+/** A script that applies what needs no boot: keys, the password and further adapters. */
+export const scriptForRunningGuest = (vmId: string, { nics, cloudInit, guestType }: VmConfig): string | undefined =>
+  cloudInit && guestType !== 'windows' ? scriptFor('at-once', vmId, nics, cloudInit) : undefined
+
 /** The files that cloud-init's data source NoCloud reads, by name. */
 export function seedFiles(
   vmId: string,
   config: Pick<VmConfig, 'nics'>,
   wanted: StoredCloudInit,
 ): Record<string, string> {
-  // cloud-init applies everything again when the instance id is new.
-  const instance = settingsIdOf(vmId, wanted) + (wanted.readdressedAt ? `-${Date.parse(wanted.readdressedAt)}` : '')
+  // cloud-init only looks at the settings when this id is new.
+  const times = [wanted.changedAt, wanted.readdressedAt ?? []].flat().map(Date.parse)
+  const instance = [ownerOf(vmId, wanted), ...times].join('-')
+  // A boot hook of the vendor runs when the user data has been read, and before any module.
+  const hook = scriptFor('at-boot', vmId, config.nics, wanted)
   const format = rawFormatOf(wanted)
   // Some versions of Talos read only this key.
   const forTalos = format === 'talos' && { hostname: wanted.hostName }
   return {
     'meta-data': yaml({ 'instance-id': instance, 'local-hostname': wanted.hostName, ...forTalos }),
     'user-data': format ? wanted.userData : userData(vmId, wanted),
+    ...(hook && { 'vendor-data': `#cloud-boothook\n${hook}` }),
     ...(config.nics.length > 0 && { 'network-config': yaml(networkConfig(networksOf(wanted), config.nics)) }),
   }
 }

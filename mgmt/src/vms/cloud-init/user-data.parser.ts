@@ -19,5 +19,5 @@ export const seedParser = defineParser({
   group: 'documents',
   parse: ({ vmId, nics, cloudInit }: { vmId: string; nics: VmConfig['nics']; cloudInit: StoredCloudInit }) =>
     seedFiles(vmId, { nics }, cloudInit),
-  result: z.record(z.string().regex(/^(meta-data|user-data|network-config)$/), z.string()),
+  result: z.record(z.string().regex(/^(meta-data|user-data|vendor-data|network-config)$/), z.string()),
 })

@@ -13,8 +13,10 @@ import type { Candidate } from '../../network/security/membership.rules.ts'
 import type { ImageForVm, StoragePort } from '../../storage/storage.port.ts'
 import { type Booting, whyNotTheseBuses } from '../devices/devices.rules.ts'
 import type { FolderService } from '../folders/folder.service.ts'
+import type { GuestReports } from '../guest/reports.ts'
 import { whyNoHugePages } from '../hardware/hardware.rules.ts'
 import type { VmRecords } from '../vm.store.ts'
+import { type StaticCheck, staticAddressCheck } from './static-addresses.ts'
 import { refuseHeld, type VolumeHolders } from './volume-holders.ts'
 
 /** A random MAC address in the range that QEMU and libvirt use for guests. */
@@ -42,6 +44,9 @@ export interface Checks {
   /** The host has the pool, and the pool supports such volumes; without an id it uses its own. */
   pool(poolId: string | undefined, provisioning?: Provisioning): Promise<void>
   addresses: NetworkPort['checkAddresses']
+  staticAddresses(check: StaticCheck): Promise<void>
+  /** The gateway and the DNS servers that a NAT or overlay network tells its guests. */
+  routing: NetworkPort['routingOf']
   /** With `vm`, also that its security groups can be enforced there. */
   network(networkId: string, vm?: Candidate): Promise<void>
   /** The MAC address is unused, also among `more` of the same request. */
@@ -62,6 +67,7 @@ export function createChecks(
   folders: Pick<FolderService, 'get'>,
   maintenance: MaintenancePort,
   holders: VolumeHolders,
+  reports: Pick<GuestReports, 'of'>,
 ): Checks {
   /** A missing resource is an error in the request, not a 404. */
   const refers = async <T>(field: string, lookup: Promise<T>): Promise<T> => {
@@ -121,6 +127,8 @@ export function createChecks(
       await refers('networkId', networks.attachment(networkId, vm))
     },
     addresses: (nic, vm) => networks.checkAddresses(nic, vm),
+    staticAddresses: staticAddressCheck(records, networks, reports),
+    routing: networkId => networks.routingOf(networkId),
     async folder(folderId) {
       await refers('folderId', folders.get(folderId))
     },

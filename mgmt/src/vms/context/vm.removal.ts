@@ -7,6 +7,7 @@ import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { volumeKind } from '../../storage/storage.kind.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import { savedDiskRecord } from '../bin/bin.kind.ts'
+import { settingsToKeep } from '../devices/serial.rules.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmDriver } from '../vm.driver.ts'
@@ -20,7 +21,7 @@ export interface RemovalTools {
   core: Pick<Core, 'events' | 'store' | 'tasks'>
   records: VmRecords
   driver: Pick<VmDriver, 'get' | 'define'>
-  storage: Pick<StoragePort, 'volumeForVm' | 'keepLimits' | 'deleteVolume' | 'bin'>
+  storage: Pick<StoragePort, 'volumeForVm' | 'keepSettings' | 'deleteVolume' | 'bin'>
   specOf: SpecOf
 }
 
@@ -76,7 +77,7 @@ export function removalFinisher({
     for (const disk of removedDisks(record.config)) {
       if (observed?.live && (await isHeld(disk, observed.live))) continue
       if (observed !== undefined && (await isHeld(disk, observed.hardware))) await driver.define(await specOf(record))
-      await storage.keepLimits(disk.volumeId, disk.limits)
+      await storage.keepSettings(disk.volumeId, settingsToKeep(disk))
       if (disk.removal === 'delete-volume') {
         await keepInBin(record, disk)
         await storage.deleteVolume(disk.volumeId)

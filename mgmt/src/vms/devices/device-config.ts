@@ -138,18 +138,17 @@ function paired<Device extends Named & { id: string }, Entry extends Named & { i
   devices: readonly Device[],
   entries: readonly Entry[],
 ): [Device, Entry][] {
-  const pairs = devices.flatMap((device, index): [Device, Entry][] => {
-    const entry = entries[index]
-    if (entry === undefined) return []
-    const isSame =
-      entry.id === undefined
-        ? !!entry.name && entry.name.toLowerCase() === device.name?.toLowerCase()
-        : entry.id === device.id
-    return isSame ? [[device, entry]] : []
+  const pairs = entries.flatMap((entry, index): [Device, Entry][] => {
+    const isSame = ({ id, name }: Device) =>
+      entry.id === undefined ? !!entry.name && entry.name.toLowerCase() === name?.toLowerCase() : entry.id === id
+    // The static addresses of adapters go by their position.
+    const device = devices.find((each, at) => isSame(each) && (field === 'disks' || at === index))
+    return device ? [[device, entry]] : []
   })
-  if (pairs.length === devices.length && pairs.length === entries.length) return pairs
+  const isComplete = new Set(pairs.map(([device]) => device)).size === devices.length
+  if (isComplete && entries.length === devices.length) return pairs
   throw invalid(
-    `${field} must list all devices in their current order, each with its id or name. Add and remove them at /vms/{id}/${field}.`,
+    `${field} must list all devices${field === 'nics' ? ' in their current order' : ''}, each with its id or name. Add and remove them at /vms/{id}/${field}.`,
     field,
   )
 }
@@ -161,9 +160,10 @@ export function changedDevices(
   { disks, nics }: { disks?: readonly VmDiskEntry[] | undefined; nics?: readonly VmNicEntry[] | undefined },
 ): Pick<VmConfig, 'disks' | 'nics'> {
   const applyToDisk = ([disk, { name, bus, limits, ...readOnly }]: [VmDisk, VmDiskEntry], index: number) => {
-    refuseChanged(shown.disks[index] ?? {}, readOnly, 'Resize or move the volume at /volumes/{id}.', `disks.${index}.`)
+    const current = shown.disks.find(({ id }) => id === disk.id)
+    refuseChanged(current ?? {}, readOnly, 'Resize or move the volume at /volumes/{id}.', `disks.${index}.`)
     // Limits that another tool has set stay its own when they are only sent back.
-    const isRepeated = isDeepStrictEqual(limits, shown.disks[index]?.limits)
+    const isRepeated = isDeepStrictEqual(limits, current?.limits)
     return changedDisk(disk, { name, bus, limits: isRepeated ? undefined : limits })
   }
   const applyToNic = ([nic, entry]: [VmNic, VmNicEntry], index: number) => {
@@ -199,7 +199,11 @@ export async function checkChangedDevices(
       context.checks.addresses(nic, { projectId: record.projectId, nics: next.nics })
   for (const [index, { networkId }] of next.nics.entries())
     if (networkId !== nics[index]?.networkId) await context.checks.network(networkId)
+  await context.checks.staticAddresses({ projectId: record.projectId, configs: [next], before: record.config })
 }
 
-export const deviceVerbs = (before: VmConfig, next: VmConfig): VmVerb[] =>
-  isDeepStrictEqual(next.disks.map(busOf), before.disks.map(busOf)) ? ['editHardware'] : ['changeBus', 'editHardware']
+/** Another order of the disks needs the VM to be off, like another bus. */
+export function deviceVerbs(before: VmConfig, next: VmConfig): VmVerb[] {
+  const placesIn = ({ disks }: VmConfig) => disks.map(disk => [disk.id, busOf(disk)])
+  return isDeepStrictEqual(placesIn(next), placesIn(before)) ? ['editHardware'] : ['changeBus', 'editHardware']
+}

@@ -13,3 +13,6 @@ export const serialOnBus = (serial: string, bus: DiskBus): string =>
 /** The serial number that the guest sees, as in `/dev/disk/by-id/virtio-<serial>`. */
 export const serialOf = (disk: Pick<VmDisk, 'id' | 'serial' | 'bus' | 'controller'>): string =>
   serialOnBus(disk.serial ?? defaultSerial(disk.id), busOf(disk))
+
+/** What the volume of a removed disk keeps. A guest may mount it by its serial number. */
+export const settingsToKeep = ({ id, limits, serial = defaultSerial(id) }: VmDisk) => ({ limits, serial })

@@ -6,12 +6,12 @@ import { checkLoss } from '../../core/loss/check-loss.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { networksOf, withNetworks } from '../../model/guest/networks.rules.ts'
 import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import type { NewDisk, NewNic, VmDiskUpdate, VmNicUpdate } from '../../model/vms/device-config.schema.ts'
 import type { DiskBus } from '../../model/vms/devices.schema.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { inPool } from '../../storage/volumes/intent.rules.ts'
-import { networksOf, withNetworks } from '../cloud-init/networks.rules.ts'
 import { startLockOf } from '../context/vm.locks.ts'
 import { dataOfVm, withConfig } from '../intent.rules.ts'
 import { poolForNewDisk } from '../lifecycle/vm.default-pool.ts'
@@ -163,6 +163,8 @@ export async function addNic(context: Context, record: StoredVm, wanted: NewNic)
   if (wanted.connected !== false) refuseSuperseded(context, record)
   checkNames('network adapter', [...record.config.nics, wanted])
   const nic = await newNic(context, { projectId: record.projectId, nics: record.config.nics }, wanted)
+  const { projectId, config: before } = record
+  await context.checks.staticAddresses({ projectId, configs: [{ ...before, nics: [...before.nics, nic] }], before })
   return await context.edit(record.id, ['editHardware'], 'a network adapter is being added', () =>
     redefine(context, record, current => ({ config: { ...current.config, nics: [...current.config.nics, nic] } })),
   )

@@ -1,5 +1,6 @@
-import { attribute, type El, find } from '../../core/lib/xml.ts'
-import type { Disk } from './spec.ts'
+import { attribute, type El, el, find, put } from '../../core/lib/xml.ts'
+import { busIn } from './controllers.ts'
+import { type Disk, ownMetadata } from './spec.ts'
 
 type Attributes = Readonly<Record<string, string>>
 
@@ -35,4 +36,14 @@ export function keepingClusters(disk: El): El {
   const driver = find(disk, 'driver')
   if (driver !== undefined && isQcow2OnDevice(disk)) driver.attributes.discard_no_unref = 'on'
   return disk
+}
+
+/** With QEMU's 512 bytes, TRIM fails in Windows 11 or takes hours (issues 1574 and 666 of virtio-win). A cluster of qcow2. */
+const WINDOWS_DISCARD_BYTES = 65_536
+
+/** Only for running VMs, because the guest sees it. */
+export function setDiscardGranularity(root: El, disk: El): void {
+  const isVirtio = ['virtio', 'scsi'].includes(busIn(root, disk))
+  if (attribute(ownMetadata(root), 'guest') === 'windows' && isVirtio && find(disk, 'blockio') === undefined)
+    put(disk, el('blockio', { discard_granularity: WINDOWS_DISCARD_BYTES }))
 }

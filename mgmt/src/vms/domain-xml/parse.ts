@@ -163,6 +163,7 @@ export function hardwareIn(root: El): Hardware {
     hasSeed: disks.some(isSeed),
     nics: elements(devices, 'interface').flatMap(nicOf),
     ...cpuFeaturesIn(find(root, 'cpu')),
+    ...(elements(devices, 'memory').length > 0 && { hasAddedMemory: true }),
     ...partitionIn(root),
   }
 }

@@ -17,6 +17,8 @@ export interface Hardware
   options: Partial<Options>
   /** Types of devices to boot from, only those that the VM has. */
   bootOrder: Boot[]
+  /** Only of a running VM. */
+  hasAddedMemory?: true
   disks: Disk[]
   cdromPath: string | null
   driversPath: string | null

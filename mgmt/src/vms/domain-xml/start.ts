@@ -3,7 +3,7 @@ import type { KvmHost } from '../../system/machine/kvm-host.ts'
 import { setAddressBits, useHostAddressBits } from './address-bits.ts'
 import { addNumaNodes, pinCpus } from './cpu-layout.ts'
 import { ERROR_POLICY } from './devices.ts'
-import { keepingClusters } from './disk-space.ts'
+import { keepingClusters, setDiscardGranularity } from './disk-space.ts'
 import { addEnlightenments } from './enlightenments.ts'
 import { useHugePages } from './huge-pages.ts'
 import { withMemoryHotplug } from './memory-hotplug.ts'
@@ -49,7 +49,7 @@ export const withPartition = (xml: string, partition: string | undefined): strin
 /** The definition for one run of the VM. Live migration and saved memory keep it, so a guest sees no change until its next start. */
 export const forOneRun = (xml: string, host: KvmHost = { hasNestedVtx: false }): string =>
   edited(withMemoryHotplug(xml) ?? xml, root => {
-    ourDisks(root).forEach(keepingClusters)
+    for (const disk of ourDisks(root)) setDiscardGranularity(root, keepingClusters(disk))
     addNumaNodes(root)
     pinCpus(root)
     useHugePages(root)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { reachableAddresses } from './addresses.rules.ts'
+import { addressesOfVm } from './addresses.rules.ts'
 import { Interfaces, interfacesOf } from './agent.parse.ts'
 
 const FIRST = '52:54:00:00:00:0a'
@@ -12,7 +12,7 @@ function addressesOf(...interfaces: [name: string, mac: string, ...addresses: st
     'hardware-address': mac,
     'ip-addresses': addresses.map(address => ({ 'ip-address': address })),
   }))
-  return reachableAddresses(interfacesOf(Interfaces.parse(replies)), [{ mac: FIRST }, { mac: SECOND }])
+  return addressesOfVm({ nics: [{ mac: FIRST }, { mac: SECOND }] }, () => [], interfacesOf(Interfaces.parse(replies)))
 }
 
 test('a guest without a lease has no address, even if it runs containers', () => {

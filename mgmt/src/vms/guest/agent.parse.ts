@@ -5,7 +5,8 @@ import type { Guest } from './guest.schema.ts'
  * Replies of the QEMU guest agent. Root in the guest can forge them: texts are truncated and lose control characters,
  * lists are truncated, and invalid values are ignored.
  */
-const text = (most = 256) => z.string().transform(value => value.replace(/[\p{Cc}\p{Cf}]/gu, '').slice(0, most))
+export const printable = (value: string, most = 256): string => value.replace(/[\p{Cc}\p{Cf}]/gu, '').slice(0, most)
+const text = (most?: number) => z.string().transform(value => printable(value, most))
 const MOST = 64
 const list = <T extends z.ZodType>(item: T) =>
   z.array(z.unknown()).transform((values): z.output<T>[] =>

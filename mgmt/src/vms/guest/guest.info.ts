@@ -9,12 +9,12 @@ import {
   Interfaces,
   interfacesOf,
   OsInfo,
-  Time,
   TimeZone,
   Users,
   usersOf,
 } from './agent.parse.ts'
 import type { Ask } from './agent.ts'
+import { clockOffsetOf } from './guest.clock.ts'
 import type { Guest } from './guest.schema.ts'
 
 const ABSENT: Guest = {
@@ -40,8 +40,6 @@ export async function readGuest(ask: Ask): Promise<Guest> {
   if (info === undefined) return ABSENT
   const maybe = async <T>(execute: string, reply: z.ZodType<T>) => await ask(execute, reply).catch(() => undefined)
   const os = await maybe('guest-get-osinfo', OsInfo)
-  const time = await maybe('guest-get-time', Time)
-  const now = Date.now()
   return {
     agent: true,
     agentVersion: info.version,
@@ -49,7 +47,7 @@ export async function readGuest(ask: Ask): Promise<Guest> {
     kernel: os?.['kernel-release'] ?? null,
     hostName: (await maybe('guest-get-host-name', HostNameReply))?.['host-name'] ?? null,
     timeZone: (await maybe('guest-get-timezone', TimeZone))?.zone ?? null,
-    clockOffsetSeconds: time === undefined ? null : Math.round((time / 1e6 - now) / 1000),
+    clockOffsetSeconds: await clockOffsetOf(ask).catch(() => null),
     interfaces: interfacesOf((await maybe('guest-network-get-interfaces', Interfaces)) ?? []),
     users: usersOf((await maybe('guest-get-users', Users)) ?? []),
     frozen: (await maybe('guest-fsfreeze-status', FreezeStatus)) === 'frozen',

@@ -7,6 +7,7 @@ import { GUEST_LIMITS } from './guest.rules.ts'
 import {
   Guest,
   GuestCommand,
+  GuestDisk,
   GuestFileQuery,
   GuestFreeze,
   GuestOutput,
@@ -46,7 +47,7 @@ const uploadRoute =
 /** `/vms/{id}/guest`: the system inside a VM. Changes are made as its root. */
 export function guestRoutes(guests: GuestService): Routes {
   return async api => {
-    const { route } = operationsOf(api, 'guests')
+    const { route, task } = operationsOf(api, 'guests')
 
     route('GET /vms/:id/guest', {
       operationId: 'getGuest',
@@ -103,6 +104,28 @@ export function guestRoutes(guests: GuestService): Routes {
       members: 'resource',
       audit: 'vm.guest.set-time',
       run: ({ id }) => guests.setTime(id),
+    })
+
+    task('POST /vms/:id/guest/actions/extend-file-system', {
+      operationId: 'extendGuestFileSystem',
+      summary: 'Extend the partition, logical volume and file system on a disk that has grown',
+      body: GuestDisk,
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.guest.extend-file-system',
+      about: 'id',
+      run: ({ id, body, by }) => guests.extendFileSystem(id, body.diskId, by),
+    })
+
+    route('POST /vms/:id/guest/actions/repeat-first-boot', {
+      operationId: 'repeatGuestFirstBoot',
+      summary: 'Apply all cloud-init settings again at the next start, which overwrites files and passwords',
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.guest.repeat-first-boot',
+      run: ({ id }) => guests.repeatFirstBoot(id),
     })
 
     route('POST /vms/:id/guest/actions/freeze', {

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { Timestamp } from '../../core/api/common.schema.ts'
-import { open } from '../../core/api/field-marks.ts'
+import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { open, refersTo } from '../../core/api/field-marks.ts'
 import { SshKeys } from '../../model/guest/cloud-init.schema.ts'
 import { GUEST_LIMITS as LIMITS } from './guest.rules.ts'
 
@@ -62,6 +62,8 @@ export type GuestOutput = z.infer<typeof GuestOutput>
 const AnyUser = z.string().min(1).max(256)
 export const GuestPasswordChange = z.strictObject({ user: open(AnyUser), password: open(z.string().min(1).max(256)) })
 export const GuestSshKeys = z.strictObject({ user: open(AnyUser), sshKeys: open(SshKeys.min(1)) })
+
+export const GuestDisk = z.strictObject({ diskId: refersTo('disks', Id) })
 
 export const GuestFileQuery = z.strictObject({
   path: open(z.string().min(1).max(4096)).meta({ description: 'full path' }),

@@ -77,8 +77,13 @@ export function whyNoDeviceState({ options: { pciDevices = [] }, disks }: Device
 }
 
 /** Why a snapshot cannot include the memory of a running VM. QEMU can save a clipboard from version 10.1 on. */
-export const whyNoMemory = (devices: Devices): string | undefined =>
-  whyNoDeviceState(devices) ?? (devices.options.clipboard ? 'it shares its clipboard' : undefined)
+export function whyNoMemory(
+  devices: Devices & { hardwareVirtualisation?: boolean; hasAddedMemory?: true },
+): string | undefined {
+  // QEMU would abort.
+  if (devices.hasAddedMemory && !devices.hardwareVirtualisation) return 'it is emulated, and has had memory added'
+  return whyNoDeviceState(devices) ?? (devices.options.clipboard ? 'it shares its clipboard' : undefined)
+}
 
 /** Why this much memory cannot consist of huge pages. */
 export const whyNoHugePages = (vm: { hugePages?: boolean | undefined; memoryMiB: number }): string | undefined =>

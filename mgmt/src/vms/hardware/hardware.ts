@@ -8,7 +8,7 @@ import { OPTION_NAMES, OPTIONS, type Options, withPresets } from './hardware.rul
 
 type Setting = Exclude<
   keyof Hardware,
-  'disks' | 'nics' | 'cdromPath' | 'bootOrder' | 'options' | 'cpuFeatures' | 'partition'
+  'disks' | 'nics' | 'cdromPath' | 'bootOrder' | 'options' | 'cpuFeatures' | 'partition' | 'hasAddedMemory'
 >
 
 const mib = (value: number) => `${value} MiB`

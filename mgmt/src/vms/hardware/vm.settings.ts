@@ -5,6 +5,8 @@ import type { Hardware } from '../domain-xml/spec.ts'
 import type { ClusterPresets } from './cluster-cpu.ts'
 import { OPTION_PRESETS } from './hardware.rules.ts'
 
+export const SYNC_CLOCK = "Leaving a guest's clock alone"
+
 /** What the optional settings mean while they are not set. */
 const UNSET = {
   ...OPTION_PRESETS,
@@ -13,6 +15,7 @@ const UNSET = {
   protected: false,
   startOrder: null,
   restartElsewhere: true,
+  syncClock: true,
   folderId: null,
   resourcePoolId: null,
 }

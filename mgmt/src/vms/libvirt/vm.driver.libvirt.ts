@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { ApiError, notFound } from '../../core/api/errors.ts'
-import { parseXml, writeXml } from '../../core/lib/xml.ts'
+import { el, parseXml, put, writeXml } from '../../core/lib/xml.ts'
 import type { VmAction } from '../../model/vms/vm.schema.ts'
 import { isReadable } from '../../system/disks/dd.ts'
 import { removeUnfinishedRules } from '../../system/libvirt/apparmor.ts'
@@ -17,7 +17,7 @@ import { removeSeedOf, writeSeedOf } from '../cloud-init/seed.libvirt.ts'
 import { openLibvirtConsole } from '../console/libvirt-console.ts'
 import { buildDomain } from '../domain-xml/build.ts'
 import { diskElement, takeTarget } from '../domain-xml/devices.ts'
-import { keepingClusters } from '../domain-xml/disk-space.ts'
+import { keepingClusters, setDiscardGranularity } from '../domain-xml/disk-space.ts'
 import { onIoThreads } from '../domain-xml/io-threads.ts'
 import { setCaches } from '../domain-xml/metadata-cache.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
@@ -231,13 +231,16 @@ class LibvirtDriver implements VmDriver {
     return adjustLive(this.#virsh, spec)
   }
 
-  async attachDisk(id: string, disk: VmSpec['disks'][number]): Promise<void> {
+  async attachDisk(id: string, disk: VmSpec['disks'][number], serial?: string): Promise<void> {
     const live = await this.#virsh.dumpXml(id, 'live')
     if (parseDomain(live).hardware.disks.some(each => each.path === disk.path)) return
     const target = takeTarget(disk.bus, new Set(targetsOf(live).values()))
     const device = setCaches(diskElement(disk, target), await chainOf(disk))
+    if (serial !== undefined) put(device, el('serial', {}, serial))
+    const root = parseXml(live)
+    setDiscardGranularity(root, device)
     try {
-      await this.#virsh.attachDevice(id, writeXml(onIoThreads(parseXml(live), keepingClusters(device))))
+      await this.#virsh.attachDevice(id, writeXml(onIoThreads(root, keepingClusters(device))))
     } catch (error) {
       throw asApiError(error)
     }

@@ -13,6 +13,7 @@ export const CURRENT_SETTINGS = [
   'autostart',
   'startOrder',
   'restartElsewhere',
+  'syncClock',
   'resourcePoolId',
   'minMemoryMiB',
 ] as const satisfies readonly (keyof VmConfig)[]

@@ -15,11 +15,12 @@ import { storedCloudInit } from '../cloud-init/cloud-init.ts'
 import type { Medium } from '../context/vm.checks.ts'
 import { DISPUTED, IN_DISPUTE } from '../context/vm.locks.ts'
 import { bringMedia } from '../context/vm.media.ts'
-import { answersForInstallation } from '../customisation/windows/answers.rules.ts'
+import { answersForInstallation, refuseFaultyDrivers } from '../customisation/windows/answers.rules.ts'
 import { ownDisks } from '../devices/attached.rules.ts'
 import { checkNames, checkNewDisk, newNic } from '../devices/device-config.ts'
 import { whyUefiCannotBoot } from '../devices/devices.rules.ts'
 import { newIdentity } from '../devices/identity.ts'
+import { SYNC_CLOCK } from '../hardware/vm.settings.ts'
 import { checkStart, type StartCheckContext } from '../power/start-check.ts'
 import { withCpuCeiling, withDiskCeiling } from '../restrictions/ceilings.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
@@ -104,6 +105,7 @@ async function newConfig(context: Context, wanted: VmCreate) {
     ...(wanted.protected && { protected: true }),
     ...(wanted.startOrder && { startOrder: wanted.startOrder }),
     ...(wanted.restartElsewhere === false && { restartElsewhere: false }),
+    ...(wanted.syncClock === false && { syncClock: false }),
     ...newIdentity(wanted),
     ...(wanted.folderId && { folderId: wanted.folderId }),
     ...(wanted.resourcePoolId && { resourcePoolId: wanted.resourcePoolId }),
@@ -111,6 +113,9 @@ async function newConfig(context: Context, wanted: VmCreate) {
       cloudInit: await storedCloudInit(context, wanted.cloudInit, { ...wanted, name, isNew: true }),
     }),
   }
+  if (wanted.syncClock === false) core.level.require(5, SYNC_CLOCK)
+  await checks.staticAddresses({ projectId: wanted.projectId, configs: [config] })
+  if (wanted.windows && wanted.driversImageId) refuseFaultyDrivers(await checks.iso(wanted.driversImageId))
   await checkQuota(core.store, wanted, amountsOfVm(config, wanted.disks.map(newStorageGiB)))
   return { hostId, config, answers: wanted.windows && answersForInstallation(wanted.windows, wanted, config) }
 }

@@ -3,16 +3,18 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { RecordChange } from '../../core/kinds/kind-store.ts'
 import { checkLoss } from '../../core/loss/check-loss.ts'
+import type { StoredCloudInit } from '../../model/guest/cloud-init.schema.ts'
 import { usesIgnition } from '../../model/guest/raw-user-data.rules.ts'
 import { HardwareOptions } from '../../model/hardware/hardware.schema.ts'
 import { heldSizeOf } from '../../model/resource-pools/held-size.rules.ts'
 import type { Vm, VmConfig, VmUpdate } from '../../model/vms/vm.schema.ts'
 import { candidateOf } from '../../network/security/membership.rules.ts'
+import { notingAdapters } from '../cloud-init/adapters.rules.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
 import { DRIVES, type Drive, isImageHere, mediaHere } from '../context/vm.media.ts'
 import { changedDevices, checkChangedDevices, deviceVerbs, refuseChanged } from '../devices/device-config.ts'
 import { busOf } from '../devices/devices.rules.ts'
-import { withSettings } from '../hardware/vm.settings.ts'
+import { SYNC_CLOCK, withSettings } from '../hardware/vm.settings.ts'
 import { withConfig } from '../intent.rules.ts'
 import type { MemoryOverride } from '../power/start.schema.ts'
 import { keepCounting } from '../resource-pools/held-sizes.ts'
@@ -138,6 +140,7 @@ async function checkedChanges(context: Context, record: StoredVm, update: VmUpda
   if (changed.has('folderId') && config.folderId) await context.checks.folder(config.folderId)
   if (changed.has('tags'))
     for (const { networkId } of config.nics) await context.checks.network(networkId, candidateOf({ ...record, config }))
+  if (changed.has('syncClock')) context.core.level.require(5, SYNC_CLOCK)
   await checkChangedDevices(context, record, config)
   checkLoss({ changes: [withConfig(record.id, config)] })
   return changes
@@ -219,6 +222,14 @@ async function removeSeed({ driver, tools }: Pick<VmContext, 'driver' | 'tools'>
 export const redefine = (context: Context, record: StoredVm, ...change: Change): Promise<StoredVm> =>
   notingChange(context.core, record.id, () => storeAndDefine(context, record, ...change))
 
+/** Changes stored settings of cloud-init that no request names. */
+export const editCloudInit = (context: Context, id: string, change: Partial<StoredCloudInit>): Promise<StoredVm> =>
+  context.edit(id, ['editHardware'], 'its cloud-init settings are being changed', () =>
+    redefine(context, context.records.known(id), ({ config }) => ({
+      config: { ...config, ...(config.cloudInit && { cloudInit: { ...config.cloudInit, ...change } }) },
+    })),
+  )
+
 type Change = [
   change: RecordChange<VmConfig> | ((current: StoredVm) => RecordChange<VmConfig>),
   revision?: number,
@@ -235,7 +246,13 @@ async function storeAndDefine(
   const changeMedia = async (path: string | null) => {
     if (isMediaChange && (power === 'running' || power === 'paused')) await driver.changeMedia(record.id, path)
   }
-  const updated = await records.update(record.id, change, revision)
+  const noting = (current: StoredVm) => {
+    const next = typeof change === 'function' ? change(current) : change
+    return next.config
+      ? { ...next, config: notingAdapters(current.config, next.config, new Date().toISOString()) }
+      : next
+  }
+  const updated = await records.update(record.id, noting, revision)
   try {
     const spec = await tools.specOf(updated)
     await changeMedia(spec.cdromPath)

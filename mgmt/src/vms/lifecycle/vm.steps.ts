@@ -6,6 +6,7 @@ import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { StepTools } from '../context/vm.tools.ts'
 import { ATTACHED_LEVEL } from '../devices/attached.rules.ts'
 import { storedBus } from '../devices/devices.rules.ts'
+import { serialOf, settingsToKeep } from '../devices/serial.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { describeStep, type Step } from './vm.plan.ts'
 
@@ -111,7 +112,9 @@ function executors({
       // Checked again now that the volume is locked: another request may have been first.
       await checks.volume(volumeId)
       await storage.layers.ensurePermanentName(volumeId)
-      const kept = (await storage.volumeForVm(volumeId)).limits
+      const { limits: kept, serial } = await storage.volumeForVm(volumeId)
+      // A restored copy of the volume has the same one.
+      const isFree = vm.config.disks.every(disk => settingsToKeep(disk).serial !== serial)
       const limits = step.limits ? underCeilingOf(kept, step.limits) : kept
       return await noteDisk(vm, {
         id: diskId,
@@ -119,6 +122,7 @@ function executors({
         volumeId,
         ...storedBus(bus),
         ...(limits && { limits }),
+        ...(serial && isFree && { serial }),
         ...(level.current() >= ATTACHED_LEVEL && { attached: true }),
       })
     },
@@ -130,7 +134,8 @@ function executors({
         await markRemoval(vm, diskId, ifTakenBack)
         throw new Error(NOT_RELEASED)
       })
-      await driver.attachDisk(vm.id, disk)
+      const stored = vm.config.disks.find(({ id }) => id === diskId)
+      await driver.attachDisk(vm.id, disk, stored && serialOf(stored))
       return undefined
     },
     async markRemoval({ diskId, removal }, vm) {
@@ -185,8 +190,9 @@ function executors({
       const { kept = [], disks = [] } = Object.groupBy(vm.config.disks, disk =>
         keptIds.includes(disk.volumeId) ? 'kept' : 'disks',
       )
-      for (const { volumeId, limits } of kept) {
-        await storage.keepLimits(volumeId, limits)
+      for (const disk of kept) {
+        const { volumeId } = disk
+        await storage.keepSettings(volumeId, settingsToKeep(disk))
         const name = await storage.volumeForVm(volumeId).then(
           volume => volume.name,
           () => volumeId,

@@ -16,6 +16,7 @@ const OMITTED: Record<Exclude<keyof VmConfig, Described | keyof typeof CARRIED>,
   customisation: 'the pending customisation',
   folderId: 'folder',
   resourcePoolId: 'resource pool',
+  syncClock: "the setting for the guest's clock",
   startOrder: 'start order',
   minMemoryMiB: 'minimum memory',
   cpuPriority: 'CPU priority',
@@ -39,7 +40,7 @@ const isSet = (value: unknown) => (Array.isArray(value) ? value.length > 0 : Boo
 
 /** Of a stored or a shown config. */
 export function omittedFromOva(config: Config): string[] {
-  const values = new Map<string, unknown>(Object.entries(config))
+  const values = new Map<string, unknown>(Object.entries({ ...config, syncClock: config.syncClock === false }))
   const names = Object.entries(OMITTED).flatMap(([key, name]) => (isSet(values.get(key)) ? name : []))
   if (config.nics.some(nic => isSet(nic.addresses) || nic.fixedAddress)) names.push('addresses of network adapters')
   if (config.nics.some(nic => nic.allowMacSpoofing)) names.push('that MAC spoofing is allowed')

@@ -57,6 +57,7 @@ it('an OVA brings back every setting, or both ends name it', async () => {
     pciDevices: 'PCI devices',
     pinnedCpus: 'CPU pinning',
     startOrder: 'start order',
+    syncClock: 'clock',
     usbDevices: 'USB devices',
   }
   const differing = differingPaths(original, { folderId: null, resourcePoolId: null, ...stored(vmId) })
@@ -111,6 +112,6 @@ it('a revert brings back what the guest sees, and nothing else', () => {
   })
   expect(differingPaths(then, withCurrentSettings(now, then))).toEqual([
     ...['autostart', 'description', 'folderId', 'minMemoryMiB', 'protected', 'resourcePoolId', 'restartElsewhere'],
-    ...['startOrder', 'tags.0', 'template'],
+    ...['startOrder', 'syncClock', 'tags.0', 'template'],
   ])
 })

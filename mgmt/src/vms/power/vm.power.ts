@@ -27,6 +27,9 @@ const TITLES: Record<VmAction, string> = {
   resume: 'Resume',
 }
 
+const hasPendingChanges = ({ observer, edits, require }: PowerContext, id: string) =>
+  observer.get(id)?.restartRequired || edits.isPending(require(id))
+
 /** Starts the task for a power action. Throws `illegal_state` when the current state does not allow it. */
 export async function actOnVm(
   context: PowerContext,
@@ -35,7 +38,7 @@ export async function actOnVm(
   by: Requestor & StartOverrides,
   shutdownMs = SHUTDOWN_MS,
 ): Promise<Task> {
-  const isPowerCycle = action === 'reboot' && context.observer.get(record.id)?.restartRequired
+  const isPowerCycle = action === 'reboot' && hasPendingChanges(context, record.id)
   const verbs: VmVerbs = isPowerCycle ? ['reboot', 'shutdown', 'start'] : [action]
   const run = async (task: TaskControl) => {
     if (by.because !== undefined) task.log(by.because)
@@ -122,7 +125,7 @@ const REBOOT_TIMEOUT_FACTOR = 5
  * time, and the VM can be stopped meanwhile.
  */
 async function reboot(context: PowerContext, id: string, task: TaskControl, ms: number): Promise<void> {
-  if (context.observer.get(id)?.restartRequired) return await powerCycle(context, id, task, ms * REBOOT_TIMEOUT_FACTOR)
+  if (hasPendingChanges(context, id)) return await powerCycle(context, id, task, ms * REBOOT_TIMEOUT_FACTOR)
   task.unlock()
   await context.driver.act(id, 'reboot')
 }

@@ -4,6 +4,7 @@ import { checkLoss } from '../../core/loss/check-loss.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import { switchFiles } from '../context/vm.locks.ts'
 import { newGeneration } from '../devices/identity.ts'
+import { settingsToKeep } from '../devices/serial.rules.ts'
 import { replacing } from '../hardware/hardware.rules.ts'
 import { withConfig } from '../intent.rules.ts'
 import { withCurrentSettings } from '../lifecycle/current-settings.rules.ts'
@@ -133,7 +134,7 @@ async function switchToSnapshot(
   const { config: then, changes } = await settingsOf(context, snapshot, by)
   for (const change of changes) task.log(change)
   const added = vms.require(vmId).config.disks.filter(now => then.disks.every(disk => disk.volumeId !== now.volumeId))
-  for (const { volumeId, limits } of added) await storage.keepLimits(volumeId, limits)
+  for (const disk of added) await storage.keepSettings(disk.volumeId, settingsToKeep(disk))
   const reverted = ({ config }: StoredVm) => ({
     config: { ...replacing(config, withCurrentSettings(config, then)), ...newGeneration() },
   })

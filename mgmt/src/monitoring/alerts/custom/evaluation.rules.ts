@@ -1,5 +1,6 @@
 import type { Metrics } from '../../../core/api/common.schema.ts'
 import type { InProject } from '../../../core/api/project-id.ts'
+import type { GuestHealth } from '../../../model/guest/health.schema.ts'
 import { isSelectedByTag } from '../../../model/projects/tag-projects.rules.ts'
 import type { Pool } from '../../../storage/storage.schema.ts'
 import { daysUntilFull, type Trend } from '../../insights/forecast.rules.ts'
@@ -49,6 +50,16 @@ export function ruleIssue(config: AlertRuleConfig): { path: string; message: str
 export function loadReadings({ series }: Metrics, memoryBytes: number): Readings {
   const all = Object.entries(namedSeries(series, memoryBytes))
   return Object.fromEntries(all.map(([name, values]) => [name, average(values)]))
+}
+
+export function guestReadings(health: GuestHealth | undefined): Readings {
+  if (health === undefined) return {}
+  const { agent, fullestFileSystem, clockOffsetSeconds } = health
+  return {
+    fileSystemPercent: fullestFileSystem?.usedPercent,
+    clockOffsetSeconds: clockOffsetSeconds === null ? undefined : Math.abs(clockOffsetSeconds),
+    agentRespondingPercent: agent === 'responding' ? 100 : 0,
+  }
 }
 
 export function poolReadings(

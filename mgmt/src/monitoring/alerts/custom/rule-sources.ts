@@ -2,7 +2,7 @@ import type { Host } from '../../../host/overview/host.schema.ts'
 import { pressureOf } from '../../insights/pressure.rules.ts'
 import type { MonitoringPort } from '../../monitoring.port.ts'
 import type { Source } from '../sources.ts'
-import { loadReadings, poolReadings, ruleProblems, type Watched } from './evaluation.rules.ts'
+import { guestReadings, loadReadings, poolReadings, ruleProblems, type Watched } from './evaluation.rules.ts'
 
 /** A single sample would end the duration of a rule at every dip. */
 const AVERAGE_SECONDS = 60
@@ -28,7 +28,7 @@ export const hostRules = ({ id, name, state }: Host, port: MonitoringPort): Sour
 
 export const vmRules = (port: MonitoringPort): Source =>
   source(port, async () =>
-    port.vmsIn('running').map(({ id, name, projectId, config }) => ({
+    port.vmsIn('running').map(({ id, name, projectId, config, state }) => ({
       kind: 'vms',
       projectId,
       id,
@@ -37,7 +37,7 @@ export const vmRules = (port: MonitoringPort): Source =>
       read() {
         const recent = port.vmRecentLoad(id)
         const readings = loadReadings(port.vmLoad(id, AVERAGE_SECONDS), config.memoryMiB * 1024 ** 2)
-        return { ...readings, pressurePercent: recent && pressureOf(config, recent) }
+        return { ...readings, ...guestReadings(state.guest), pressurePercent: recent && pressureOf(config, recent) }
       },
     })),
   )

@@ -41,7 +41,12 @@ const mac = (segment: Segment, address: string, projectId: string): Owned => ({
   isMac: true,
 })
 
-function ofInfrastructure({ interfaces, members, routers, networks }: Scene): Owned[] {
+export function ofInfrastructure({
+  interfaces,
+  members,
+  routers,
+  networks,
+}: Pick<Scene, 'interfaces' | 'members' | 'routers' | 'networks'>): Owned[] {
   const ofHosts = interfaces.flatMap(({ cidr, port, ...own }) => {
     if (port === undefined) return []
     const segment = { switch: port.bridge, vlan: port.vlan ?? 0 }

@@ -79,6 +79,13 @@ export async function planAsNew(
 ): Promise<PlannedRestore> {
   const planned = await planNewVm(context, contents, wanted, by)
   if (!planned.isCopy) refuseTakenMacs(context, contents, wanted)
+  const { projectId, config } = planned.record
+  await context.checks.staticAddresses({
+    projectId,
+    configs: [config],
+    isRestored: true,
+    fieldOf: () => 'disconnected',
+  })
   if (wanted.instant) checkInstant(planned, wanted)
   const { folderId, ...folder } = await planFolder(context, contents, planned, by)
   const record = { ...planned.record, config: { ...planned.record.config, ...(folderId && { folderId }) } }

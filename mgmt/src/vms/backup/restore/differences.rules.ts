@@ -28,9 +28,16 @@ const LABELS: Readonly<Record<string, string>> = {
 /** They contain passwords and user data. */
 const SECRET = { cloudInit: 'cloud-init settings', customisation: 'guest customisation' } as const
 
+/** They only tell the guest whether it has applied the others. */
+const HISTORY = ['readdressedAt', 'instanceOf']
+
 /** Whatever the order of its fields. */
 const contentOf = (settings: object = {}) =>
-  JSON.stringify(Object.entries(settings).sort(([a], [b]) => a.localeCompare(b)))
+  JSON.stringify(
+    Object.entries(settings)
+      .filter(([key]) => !HISTORY.includes(key))
+      .sort(([a], [b]) => a.localeCompare(b)),
+  )
 
 const labelOf = (key: string) =>
   LABELS[key] ?? key.replace(/Id$/, '').replace(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`)
@@ -59,7 +66,8 @@ function changesOf(before: Fields, after: Fields, names: Names, subject = ''): s
 /** The generation ID is always new, and ceilings are not shown to anybody. */
 function settingsOf(config: VmConfig): Fields {
   const { disks, nics, cloudInit, customisation, generationId, cpuLimitCeiling, ...others } = config
-  return { ...others, ...withPresets(config), restartElsewhere: config.restartElsewhere ?? true }
+  const { restartElsewhere = true, syncClock = true } = config
+  return { ...others, ...withPresets(config), restartElsewhere, syncClock }
 }
 
 function diskSettings(disk: VmDisk): Fields {

@@ -2,12 +2,13 @@ import type { VmRestore } from '../../../backups/catalog/restore.schema.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import { DEFAULT_PROJECT_ID, isSameProject, projectIdOf } from '../../../core/api/project-id.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
+import { keepingNetworks } from '../../../model/guest/networks.rules.ts'
 import { projectKind } from '../../../model/projects/project.kind.ts'
 import { isAvailableIn } from '../../../model/projects/sharing.rules.ts'
 import { resourcePoolKind } from '../../../model/resource-pools/resource-pool.kind.ts'
 import type { VmConfig } from '../../../model/vms/vm.schema.ts'
 import { networkKind, overlayNetworkKind } from '../../../network/network.kind.ts'
-import { keepingNetworks } from '../../cloud-init/networks.rules.ts'
+import { notingAdapters } from '../../cloud-init/adapters.rules.ts'
 import { newMac } from '../../context/vm.checks.ts'
 import { withoutAddresses } from '../../devices/device-config.ts'
 import { newGeneration } from '../../devices/identity.ts'
@@ -130,7 +131,10 @@ export async function settingsFor(
     nics: await nicsFor(context, manifest, wanted, isCopy, notes),
   }
   checks.platform(config, hostId)
-  return { config, notes }
+  // With its own ID, the guest of a copy would repeat its first boot over the restored files.
+  if (isCopy && config.cloudInit && context.core.level.current() >= 5)
+    config.cloudInit = { instanceOf: manifest.id, ...config.cloudInit }
+  return { config: notingAdapters(manifest.config, config, new Date().toISOString()), notes }
 }
 
 export function refuseTemplateStart({ template }: VmConfig, { start, instant }: VmRestore): void {

@@ -1,6 +1,11 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import type { WindowsCustomisation, WindowsInstallation } from '../../../model/guest/setup.schema.ts'
-import { computerNameFrom, computerNameProblem, passwordProblem } from '../../../model/guest/windows.rules.ts'
+import {
+  computerNameFrom,
+  computerNameProblem,
+  driverProblem,
+  passwordProblem,
+} from '../../../model/guest/windows.rules.ts'
 import type { VmConfig, VmCreate } from '../../../model/vms/vm.schema.ts'
 import { consecutiveAddresses } from '../../clones/clone.rules.ts'
 import { cloneNames } from '../clone-names.rules.ts'
@@ -75,4 +80,9 @@ export function answersForInstallation(
       'Windows 11 needs UEFI with Secure Boot, a TPM, 2 CPUs, 4 GiB of memory and a 64 GiB disk.',
     )
   return { ...answers, installation: { version, edition, erasesDisk: true } }
+}
+
+export function refuseFaultyDrivers({ label }: { label?: string | undefined }): void {
+  const problem = driverProblem(label)
+  if (problem !== undefined) throw invalid('driversImageId', problem)
 }

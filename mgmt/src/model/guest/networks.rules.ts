@@ -1,4 +1,5 @@
-import type { StoredCloudInit } from '../../model/guest/cloud-init.schema.ts'
+import { normalAddress } from '../../core/lib/ip.ts'
+import type { StoredCloudInit } from './cloud-init.schema.ts'
 
 /** Fixed addresses of an adapter; null for DHCP. */
 export type AdapterNetwork = StoredCloudInit['network']
@@ -6,6 +7,12 @@ type Networks = Pick<StoredCloudInit, 'network' | 'otherNetworks'>
 
 /** The networks of all adapters, in their order; those that are missing at the end use DHCP. */
 export const networksOf = ({ network, otherNetworks = [] }: Networks): AdapterNetwork[] => [network, ...otherNetworks]
+
+/** The static addresses of one adapter, without their prefix lengths. */
+export const staticAddressesOf = ({ cloudInit }: { cloudInit?: Networks | undefined }, adapter: number): string[] =>
+  (cloudInit &&
+    networksOf(cloudInit)[adapter]?.addresses.flatMap(each => normalAddress(each.replace(/\/.*/, '')) ?? [])) ??
+  []
 
 /** The settings with other networks. */
 export function withNetworks<T extends Networks>(settings: T, networks: readonly AdapterNetwork[]): T {
