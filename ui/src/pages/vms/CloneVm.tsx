@@ -14,7 +14,7 @@ import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { poolOption } from '../volumes/PoolField.tsx'
 import { accessIssues, accessOf, CloneAccess } from './CloneAccess.tsx'
-import { addressProblem, addressRequest, CloneAddresses } from './CloneAddresses.tsx'
+import { addressProblem, addressRequest, CloneAddresses, NO_ADDRESSES } from './CloneAddresses.tsx'
 import { CloneHost, SPREAD } from './CloneHost.tsx'
 import { ClonePlace, type Place } from './ClonePlace.tsx'
 import type { AccessDraft } from './cloud-init/AccessFields.tsx'
@@ -49,7 +49,7 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
       : poolsOfHosts(allPools, [hostId])
   const [place, setPlace] = useState<Place>({})
   const [start, setStart] = useState(false)
-  const [addresses, setAddresses] = useState<string[]>([])
+  const [addresses, setAddresses] = useState(NO_ADDRESSES)
   const { cloudInit } = vm.config
   const [access, setAccess] = useState<AccessDraft>({
     user: cloudInit?.user ?? '',
@@ -66,7 +66,9 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
   const [windows, setWindows] = useState(EMPTY_WINDOWS)
   const windowsErrors = windows.isOn && isCount ? windowsIssues(windows, name, number) : {}
   const problem =
-    addressProblem(cloudInit, addresses, number || 1) ?? Object.values({ ...accessErrors, ...windowsErrors })[0] ?? null
+    addressProblem(vm.config, addresses.addresses, number || 1) ??
+    Object.values({ ...accessErrors, ...windowsErrors })[0] ??
+    null
   const reason = name === '' ? 'Enter a name first' : isCount ? problem : `Use 1 to ${LIMITS.clones} clones`
   const clone = useAction({
     title: `Clone ${vm.name}`,
@@ -80,7 +82,7 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
         ...(snapshot && { snapshotId: snapshot.id }),
         ...(kind === 'full' && poolId !== '' && { poolId }),
         ...(isElsewhere && (hostId === SPREAD ? { spread: true } : { hostId })),
-        ...addressRequest(cloudInit, addresses, number ?? 1),
+        ...addressRequest(vm.config, addresses, number ?? 1),
         ...(windows.isOn && { windows: windowsRequest(windows, vm.config.nics.length) }),
         ...(byAgent && { customise: chosen }),
         ...(hasAccess && { access: accessOf(cloudInit, access) }),
@@ -113,7 +115,7 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
         <Input inputMode="numeric" value={count} onChange={event => setCount(event.target.value)} />
       </Field>
       <ClonePlace vm={vm} place={place} onChange={setPlace} />
-      <CloneAddresses cloudInit={cloudInit} typed={addresses} onChange={setAddresses} count={number || 1} />
+      <CloneAddresses config={vm.config} draft={addresses} onChange={setAddresses} count={number || 1} />
       <RadioCards
         label="Disks"
         value={kind}

@@ -14,10 +14,12 @@ import { NO_FOLDER } from './folders/folder-tree.ts'
 import { useFolders } from './folders/useFolders.ts'
 import { PROTECTIONS } from './protections.tsx'
 import { TagFilter } from './TagFilter.tsx'
-import { filterChoices, isNarrowed, TEMPLATE, type VmFilter } from './vm-filter.ts'
+import { filterChoices, GUEST_FILTERS, isNarrowed, TEMPLATE, type VmFilter } from './vm-filter.ts'
 import { POWER_LABELS } from './vm-state.ts'
 
 const POWERS = Object.entries({ ...POWER_LABELS, [TEMPLATE]: 'Template' }).map(([value, label]) => ({ value, label }))
+
+const HEALTHS = [...GUEST_FILTERS].map(([value, { label }]) => ({ value, label }))
 
 const PROTECTED = ['With', 'Without'].flatMap(word =>
   Object.entries(PROTECTIONS).map(([kind, { label }]) => ({
@@ -80,7 +82,7 @@ export function VmFilters({ vms, with: { filter, ...set }, canClear, screens }: 
         className="w-32 max-sm:w-full"
         value={filter.power}
         onChange={set.setPower}
-        options={[any('Any status'), ...POWERS]}
+        options={[any('Any status'), ...POWERS, ...HEALTHS]}
       />
       {choices.hosts.length > 1 && (
         <Select

@@ -8,6 +8,7 @@ import { tagsProblem } from './create/validate.ts'
 export type SettingsDraft = Pick<VmDraft, 'name' | 'description' | 'autostart' | 'tags' | 'resourcePoolId'> & {
   protected: boolean
   restartElsewhere: boolean
+  syncClock: boolean
   /** As typed; empty for none. */
   startPosition: string
   startDelay: string
@@ -26,6 +27,7 @@ export function settingsOf({ name, config }: Pick<Vm, 'name' | 'config'>): Setti
     tags,
     protected: isProtected,
     restartElsewhere,
+    syncClock: config.syncClock ?? true,
     startPosition,
     startDelay,
     resourcePoolId: config.resourcePoolId ?? null,

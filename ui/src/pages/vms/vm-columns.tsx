@@ -124,6 +124,33 @@ function storageColumns({ sizes, backupTimes }: Related): Column<Vm>[] {
   ]
 }
 
+const AGENT_LABELS = { responding: 'Responding', silent: 'Silent', absent: 'None' }
+const agentOf = ({ state }: Vm) => state.guest && AGENT_LABELS[state.guest.agent]
+
+const GUEST_COLUMNS: readonly Column<Vm>[] = [
+  {
+    ...FIGURE,
+    id: 'fileSystem',
+    header: 'File system',
+    unit: '%',
+    value: vm => vm.state.guest?.fullestFileSystem?.usedPercent,
+    cell: ({ state }) => {
+      const fullest = state.guest?.fullestFileSystem
+      return fullest ? <span title={fullest.mountPoint}>{fullest.usedPercent} %</span> : '–'
+    },
+  },
+  {
+    ...FIGURE,
+    id: 'clockOffset',
+    header: 'Clock offset',
+    unit: 's',
+    value: vm => vm.state.guest?.clockOffsetSeconds,
+    cell: ({ state }) =>
+      typeof state.guest?.clockOffsetSeconds === 'number' ? `${state.guest.clockOffsetSeconds} s` : '–',
+  },
+  { ...FIGURE, id: 'agent', header: 'Guest agent', value: agentOf, cell: vm => agentOf(vm) ?? '–' },
+]
+
 /** The columns of the list of VMs. */
 export const vmColumns = (related: Related): readonly Column<Vm>[] => [
   { id: 'name', header: 'Name', fits: true, value: vm => vm.name, cell: vm => <NameCell vm={vm} /> },
@@ -195,6 +222,7 @@ export const vmColumns = (related: Related): readonly Column<Vm>[] => [
     return { ...FIGURE, id, header, unit, value, cell: (vm: Vm) => format(value(vm)) }
   }),
   ...storageColumns(related),
+  ...GUEST_COLUMNS,
   {
     id: 'addresses',
     header: 'Addresses',

@@ -1,9 +1,28 @@
 import type { Folder, Vm, Volume } from '../../../../mgmt/api-types.ts'
 import { withDescendants } from '../../../../mgmt/src/model/folders/folder.rules.ts'
+import {
+  FULL_PERCENT,
+  type HealthFilter,
+  hasHealth,
+  WRONG_CLOCK_SECONDS,
+} from '../../../../mgmt/src/model/guest/health.rules.ts'
 import { NO_FOLDER, outside } from './folders/folder-tree.ts'
 
 /** In the filter by status, templates are not among the VMs that are off. */
 export const TEMPLATE = 'template'
+
+/** Further choices of the filter by status, for running VMs. */
+export const GUEST_FILTERS = new Map<string, HealthFilter & { label: string }>([
+  ['full', { label: 'File system full', minFileSystemPercent: FULL_PERCENT }],
+  ['wrong-clock', { label: 'Wrong clock', minClockOffsetSeconds: WRONG_CLOCK_SECONDS }],
+  ['silent-agent', { label: 'Silent agent', agent: 'silent' }],
+  ['no-agent', { label: 'No agent', agent: 'absent' }],
+])
+
+function hasStatus({ config, state }: Vm, wanted: string): boolean {
+  const health = GUEST_FILTERS.get(wanted)
+  return health ? hasHealth(state.guest, health) : (config.template ? TEMPLATE : state.power) === wanted
+}
 
 /** The filters of the list besides the text; empty means any. A VM has to have all of the tags. */
 export type VmFilter = {
@@ -46,7 +65,7 @@ export function filterVms(
   const inPool = new Set(volumes.filter(({ config }) => config.poolId === filter.pool).map(({ id }) => id))
   return filed.filter(
     vm =>
-      (!filter.power || (vm.config.template ? TEMPLATE : vm.state.power) === filter.power) &&
+      (!filter.power || hasStatus(vm, filter.power)) &&
       (!filter.network || vm.config.nics.some(nic => nic.networkId === filter.network)) &&
       (!filter.host || vm.state.hostId === filter.host) &&
       (!filter.pool || vm.config.disks.some(disk => inPool.has(disk.volumeId))) &&

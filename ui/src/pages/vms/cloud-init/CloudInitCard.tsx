@@ -1,12 +1,15 @@
 import { useQuery } from '@tanstack/react-query'
-import { Pencil } from 'lucide-react'
+import { Pencil, RotateCw } from 'lucide-react'
 import { useState } from 'react'
 import type { CloudInit, Vm } from '../../../../../mgmt/api-types.ts'
 import { RAW_FORMAT_NAMES } from '../../../../../mgmt/src/model/guest/raw-user-data.rules.ts'
+import { PENDING_EDIT } from '../../../../../mgmt/src/vms/cloud-init/adapters.rules.ts'
 import { useDenied } from '../../../api/can.ts'
-import type { Tagged } from '../../../api/client.ts'
+import { api, type Tagged } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import { Ago } from '../../../components/Ago.tsx'
+import { useAction } from '../../../components/useAction.ts'
+import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
@@ -40,25 +43,42 @@ export function CloudInitCard({ vm }: { vm: Tagged<Vm> }) {
   const denied = useDenied('vms:write')
   const own = useQuery({ ...queries.userData(vm.id), enabled: editing })
   const { cloudInit } = vm.config
-  const { startedAt } = vm.state
-  const isPending = cloudInit !== undefined && startedAt !== null && cloudInit.changedAt > startedAt
+  const isPending = vm.state.pending.some(({ name }) => name === PENDING_EDIT.name)
+  const repeat = useAction({
+    title: `Repeat the first boot of ${vm.name}`,
+    run: () => api('POST', '/vms/{id}/guest/actions/repeat-first-boot', { params: { id: vm.id } }),
+    done: 'All settings are applied again at the next start',
+    refresh: [['vms']],
+  })
+  const askToRepeat = async () => {
+    const message =
+      'At its next start, the guest sets the password, writes the files and runs the commands of these settings again.'
+    if (await confirm({ title: `Repeat the first boot of ${vm.name}?`, message, action: 'Repeat' })) repeat.mutate()
+  }
   return (
     <Card
       title="Cloud-init"
       actions={
-        <Button
-          icon={<Pencil />}
-          disabledReason={denied}
-          busy={editing && own.isPending}
-          onClick={() => setEditing(true)}
-        >
-          {cloudInit ? 'Change' : 'Set up'}
-        </Button>
+        <>
+          {cloudInit && (
+            <Button icon={<RotateCw />} disabledReason={denied} onClick={askToRepeat}>
+              Repeat first boot…
+            </Button>
+          )}
+          <Button
+            icon={<Pencil />}
+            disabledReason={denied}
+            busy={editing && own.isPending}
+            onClick={() => setEditing(true)}
+          >
+            {cloudInit ? 'Change' : 'Set up'}
+          </Button>
+        </>
       }
     >
       {isPending && (
         <Notice tone="info" title="Changed since the VM started">
-          Shut it down and start it to apply the change; rebooting the guest is not enough.
+          The guest has not applied all of it. Reboot the VM here; a reboot from inside the guest is not enough.
         </Notice>
       )}
       {cloudInit === undefined ? (

@@ -11,8 +11,8 @@ import { cloudInitDraftOf, cloudInitIssues, cloudInitRefusals, cloudInitRequest,
 
 type Props = { vm: Tagged<Vm>; userData: string; onClose: () => void }
 
-const REAPPLIED =
-  'The guest reapplies everything on its next start: users, keys and packages are added, and the password, host name and network are set. Nothing is removed.'
+const APPLIED =
+  'The guest applies only what you change: keys and the password at once if its agent runs, and the rest at its next start.'
 const FIRST_BOOT_ONLY =
   'The guest gets the change on its next start, but Talos and Ignition only read it on their first boot.'
 
@@ -29,7 +29,7 @@ export function EditCloudInit({ vm, userData, onClose }: Props) {
     toDraft: ({ config, userData }) =>
       config.cloudInit ? cloudInitDraftOf(config.cloudInit, userData) : EMPTY_CLOUD_INIT,
     save: (draft, { ifMatch }) => vmApi.update(vm.id, { cloudInit: cloudInitRequest(draft) }, ifMatch),
-    done: vm.state.power === 'off' ? 'Saved; applied at the next start' : 'Saved; applied when the VM is next started',
+    done: vm.state.power === 'off' ? 'Saved; applied at the next start' : 'Saved',
     refresh: [['vms']],
     onSuccess: onClose,
   })
@@ -48,7 +48,7 @@ export function EditCloudInit({ vm, userData, onClose }: Props) {
       noValidate
       submit={form}
     >
-      <Notice tone="info">{rawFormatOf(draft) ? FIRST_BOOT_ONLY : REAPPLIED}</Notice>
+      <Notice tone="info">{rawFormatOf(draft) ? FIRST_BOOT_ONLY : APPLIED}</Notice>
       <CloudInitFields
         draft={draft}
         onChange={change}

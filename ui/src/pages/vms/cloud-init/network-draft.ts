@@ -1,5 +1,5 @@
 import type { CloudInit } from '../../../../../mgmt/api-types.ts'
-import { networksOf } from '../../../../../mgmt/src/vms/cloud-init/networks.rules.ts'
+import { networksOf } from '../../../../../mgmt/src/model/guest/networks.rules.ts'
 
 type Network = CloudInit['network']
 

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { Cable, Expand, Gauge, Plus, Unplug } from 'lucide-react'
+import { ArrowUpToLine, Cable, Expand, Gauge, Plus, Unplug } from 'lucide-react'
 import { useState } from 'react'
 import type { Vm, Volume } from '../../../../../mgmt/api-types.ts'
 import { BUSES, whyNoHotPlug } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
@@ -7,6 +7,7 @@ import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import { queries } from '../../../api/queries.ts'
 import { TextLink } from '../../../components/Link.tsx'
+import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
@@ -15,7 +16,7 @@ import { paths } from '../../../util/paths.ts'
 import { formatBytes } from '../../../util/units.ts'
 import { GrowVolume } from '../../volumes/GrowVolume.tsx'
 import { whyNotGrow } from '../../volumes/volume-rules.ts'
-import type { VmDisk } from '../vm-api.ts'
+import { type VmDisk, vmApi } from '../vm-api.ts'
 import { isOn } from '../vm-state.ts'
 import { AddDisk } from './AddDisk.tsx'
 import { ChangeBus } from './ChangeBus.tsx'
@@ -37,6 +38,16 @@ export function DisksCard({ vm }: { vm: Vm }) {
   const pools = useQuery(queries.pools()).data
   const volumeOf = (disk: VmDisk) => volumes?.find(volume => volume.id === disk.volumeId)
   const close = () => setPanel(null)
+  const bootFrom = useAction({
+    title: 'Change the boot disk',
+    run(first: VmDisk) {
+      const disks = [...new Set([first, ...vm.config.disks])].map(({ id }) => ({ id }))
+      // The service refuses a list that lacks a disk, so this cannot undo another user's change.
+      return vmApi.update(vm.id, { disks }, '*')
+    },
+    done: 'The boot disk was changed',
+    refresh: [['vms']],
+  })
 
   const rows = vm.config.disks.map((disk, index) => {
     const volume = volumeOf(disk)
@@ -71,6 +82,15 @@ export function DisksCard({ vm }: { vm: Vm }) {
         formatBytes(volume?.state.allocatedBytes),
         BUSES[disk.bus].label,
         <span key="actions" className="flex justify-end gap-0.5">
+          {index > 0 && (
+            <IconButton
+              size="sm"
+              label={`Boot from ${name}`}
+              icon={<ArrowUpToLine />}
+              disabledReason={denied ?? whyNot('changeBus', vm)}
+              onClick={() => bootFrom.mutate(disk)}
+            />
+          )}
           <IconButton
             size="sm"
             label={`Grow ${name}`}
@@ -135,7 +155,7 @@ export function DisksCard({ vm }: { vm: Vm }) {
       {panel?.kind === 'limit' && (
         <LimitDisk vm={vm} disk={panel.disk} name={volumeOf(panel.disk)?.name ?? 'disk'} onClose={close} />
       )}
-      {panel?.kind === 'grow' && <GrowVolume volume={panel.volume} onClose={close} />}
+      {panel?.kind === 'grow' && <GrowVolume volume={panel.volume} vm={vm} onClose={close} />}
     </>
   )
 }

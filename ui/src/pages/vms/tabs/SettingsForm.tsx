@@ -102,6 +102,13 @@ export function SettingsForm({ draft, onChange, errors, locked, hasHighAvailabil
         />
       )}
       <Switch
+        label="Set the guest's clock when it has fallen behind"
+        hint="After a pause, a revert or a migration. It needs the guest agent."
+        checked={draft.syncClock}
+        disabled={locked.all !== null}
+        onChange={syncClock => onChange({ syncClock })}
+      />
+      <Switch
         label="Protect against deletion"
         hint="The VM cannot be deleted until you turn this off."
         checked={draft.protected}
