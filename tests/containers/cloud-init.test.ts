@@ -10,8 +10,4 @@ onContainer({
   stages: [proxyStage, cloudStage],
 })
 
-/** Debian 13 has no hwclock. The agent sets the system clock before it reports that. */
-const NO_HWCLOCK = /^libvirtd: .*'guest-set-time'.*hwclock/
-
-if (process.env.FULL === '1')
-  onContainer({ title: 'a guest agent', name: 'guest-agent', tolerated: [NO_HWCLOCK], stages: [agentActionsStage] })
+if (process.env.FULL === '1') onContainer({ title: 'a guest agent', name: 'guest-agent', stages: [agentActionsStage] })

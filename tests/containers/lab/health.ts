@@ -8,6 +8,8 @@ import { faultsIn, type JournalEntry, removedVoterFilter } from './health.rules.
 const ORDINARY = [
   // A guest has no agent, or is too busy for it: the service asks each guest for its addresses, also during its boot.
   /^libvirtd: (Guest agent is not responding|guest agent command timed out)/,
+  // Debian 13 has no hwclock. Its agent sets the system clock before it reports that.
+  /^libvirtd: .*'guest-set-time'.*hwclock/,
   // A client has ended.
   /^libvirtd: (End of file while reading data|Cannot (recv|write) data|internal error: client socket is closed)/,
   // One has ended while it waited for a restarting libvirt to accept its connection.
