@@ -1,8 +1,11 @@
 import type { MemoryDriver, MemoryLoad } from './memory.driver.ts'
 
+type Domain = { id: string; name: string; startedAt: number | null; live: { memoryMiB: number } | null }
+
 /** The part of the simulated hypervisor that it reads. */
 interface Hypervisor {
-  list(): Promise<{ id: string; name: string; startedAt: number | null; live: { memoryMiB: number } | null }[]>
+  list(): Promise<Domain[]>
+  get(id: string): Promise<Domain | undefined>
   hostMemory(): Promise<MemoryLoad>
 }
 
@@ -14,11 +17,13 @@ export function createSimMemoryDriver(hypervisor: Hypervisor): MemoryDriver {
   const [mergeable, merged] = [new Set<string>(), new Set<string>()]
   const balloons = new Map<string, number>()
   let isRunning = false
-  const running = async () =>
-    (await hypervisor.list()).flatMap(({ id, name, startedAt, live }) =>
-      live ? { id, name, run: `${id} ${startedAt}`, memoryMiB: live.memoryMiB } : [],
-    )
-  const find = async (id: string) => (await running()).find(guest => guest.id === id)
+  const guestOf = ({ id, name, startedAt, live }: Domain) =>
+    live ? [{ id, name, run: `${id} ${startedAt}`, memoryMiB: live.memoryMiB }] : []
+  const running = async () => (await hypervisor.list()).flatMap(guestOf)
+  const find = async (id: string) => {
+    const domain = await hypervisor.get(id)
+    return domain && guestOf(domain)[0]
+  }
   return {
     load: () => hypervisor.hostMemory(),
     cephMiB: async () => 0,
