@@ -63,7 +63,7 @@ describe('Linux from a cloud image', () => {
     await page.getByRole('textbox', { name: 'IP address' }).fill('192.0.2.10/24')
     await page.getByRole('button', { name: 'Add adapter' }).click()
     await page.getByRole('switch', { name: 'Static IP address of adapter 2' }).check()
-    await page.getByRole('textbox', { name: 'IP address' }).last().fill('198.51.100.2/24')
+    await page.getByRole('textbox', { name: 'IP address' }).last().fill('10.77.0.2/24')
     await at.visitor.screenshot('cloud-init in the wizard')
     await page.getByRole('button', { name: 'Create and start' }).click()
     await page.getByRole('heading', { level: 1, name: 'web_1', exact: true }).waitFor()
@@ -74,7 +74,7 @@ describe('Linux from a cloud image', () => {
       hasPassword: false,
       hasUserData: true,
       network: { addresses: ['192.0.2.10/24'] },
-      otherNetworks: [{ addresses: ['198.51.100.2/24'] }],
+      otherNetworks: [{ addresses: ['10.77.0.2/24'] }],
     })
   })
 
