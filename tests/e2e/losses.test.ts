@@ -163,7 +163,7 @@ it('a loss of data needs a typed name, unless one was typed for this request', a
   )
   await page.goto('/volumes')
   const remove = async () => {
-    await actOnRow(page, 'archive', 'Delete')
+    await actOnRow(page, 'archive', 'Delete…')
     await question().getByRole('textbox').fill('archive')
     await confirmInBrowser(page, 'Delete')
     await question().getByText('It is lost.').waitFor()

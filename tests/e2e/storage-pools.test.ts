@@ -80,7 +80,7 @@ describe('storage pools', () => {
     await dialog.getByRole('button', { name: 'Clone' }).click()
     await row('busy-disk-1-clone').getByText('Free').waitFor()
     await row('busy-disk-1-clone').getByText('3 GiB').waitFor()
-    await actOnRow(page, 'busy-disk-1-clone', 'Delete')
+    await actOnRow(page, 'busy-disk-1-clone', 'Delete…')
     const question = page.getByRole('alertdialog')
     await question.getByText('You can undo this').waitFor()
     await question.getByRole('button', { name: 'Delete' }).click()
