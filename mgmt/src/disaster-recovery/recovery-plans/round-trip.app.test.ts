@@ -41,9 +41,13 @@ it('a failback brings back the adapters that the failover has omitted, but none 
   await done(dr, '/vms/nas/actions/stop')
   expect((await dr.api.send('DELETE', '/vms/nas/nics/spare')).json().config.nics).toHaveLength(1)
 
+  const returnedAt = new Date().toISOString()
   await failBack('nas')
   const { config } = await stored(hq, 'nas')
-  expect([config.nics, config.cloudInit]).toEqual([before.nics.slice(0, 2), before.cloudInit])
+  const { readdressedAt = '', ...settings } = config.cloudInit ?? {}
+  expect([config.nics, settings]).toEqual([before.nics.slice(0, 2), before.cloudInit])
+  // The guest has forgotten the omitted adapter, and only reads its adapters for a new instance.
+  expect(readdressedAt > returnedAt).toBe(true)
   expect((await lastRun(hq, 'nas')).vms[0]?.notes).toContain(`${mac} on uplink comes back`)
 })
 

@@ -2,6 +2,7 @@ import { networksOf, withNetworks } from '../../model/guest/networks.rules.ts'
 import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { Manifest } from '../../vms/backup/contents.rules.ts'
+import { notingAdapters } from '../../vms/cloud-init/adapters.rules.ts'
 import type { FailoverAdapter, Mappings } from './mappings.schema.ts'
 import { mappingOf } from './standby.rules.ts'
 
@@ -21,6 +22,7 @@ export function withReturnedAdapters(
   { config, origin }: Pick<Manifest, 'config' | 'origin'>,
   former: VmConfig | undefined,
   networkNames: ReadonlyMap<string, string>,
+  now: string,
 ): { config: VmConfig; changes: FailoverAdapter[] } {
   const { cloudInit } = config
   const nics = [...config.nics]
@@ -42,5 +44,6 @@ export function withReturnedAdapters(
     networks.splice(at, 0, (former?.cloudInit && networksOf(former.cloudInit)[at]) ?? null)
   }
   if (nics.length === config.nics.length) return { config, changes }
-  return { config: { ...config, nics, ...(cloudInit && { cloudInit: withNetworks(cloudInit, networks) }) }, changes }
+  const next = { ...config, nics, ...(cloudInit && { cloudInit: withNetworks(cloudInit, networks) }) }
+  return { config: notingAdapters(config, next, now), changes }
 }

@@ -120,15 +120,12 @@ export async function planArrival(
   const { projectId, tags, groups } = tenancy
   // Within a cluster, the VM keeps its place and its addresses.
   const keepsAddresses = siteId === null
-  const { changes, former, commands, ...readdressed } = readdress(
-    sent,
-    keepsAddresses ? {} : mappings,
-    new Date().toISOString(),
-  )
+  const now = new Date().toISOString()
+  const { changes, former, commands, ...readdressed } = readdress(sent, keepsAddresses ? {} : mappings, now)
   const leftBehind = formerVm || siteId === null ? [] : (originIn(sent).leftBehind ?? [])
   const omitted = omittedAdapters(sent, mappings)
   const networkNames = new Map((formerVm ? await allNetworks(context) : []).map(({ id, name }) => [id, name]))
-  const { config, ...back } = withReturnedAdapters({ ...sent, ...readdressed }, formerVm?.config, networkNames)
+  const { config, ...back } = withReturnedAdapters({ ...sent, ...readdressed }, formerVm?.config, networkNames, now)
   const name = await nameFor(context, standby, sent, projectId)
   const adapters = [...omitted, ...back.changes]
   const preview: FailoverPreview = { name, adapters, ...tenancy.preview, addresses: changes, leftBehind }

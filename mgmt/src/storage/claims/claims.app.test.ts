@@ -52,6 +52,7 @@ async function takenVm(name: string) {
 it('a claim is deleted with its volume', async () => {
   const { vm, volumeId } = await createVm('plain')
   await api.completed(api.send('DELETE', `/vms/${vm.id}`))
+  await api.completed(api.send('DELETE', '/deleted-items/plain'))
   expect(await claimsOn(volumeId)).toEqual([])
 })
 
