@@ -76,6 +76,7 @@ export function hostingStage(context: StageContext): void {
       'Activity',
       'Virtual machines',
       'Snapshots',
+      'Recycle bin',
       'Volumes',
       'Images',
       'Networks',
