@@ -40,8 +40,8 @@ export function machineList(
   const unassigned = new Map<string, UnassignedMachine>()
   const assigned = new Map<string, StoredMachine>()
   const progress = new Map<string, number>()
-  let minute = 0
-  let fresh = 0
+  /** When the new machines of the last minute were listed. */
+  let arrivals: number[] = []
   const time = () => new Date(now()).toISOString()
 
   const view = (mac: string): Machine => {
@@ -64,11 +64,10 @@ export function machineList(
     onChange()
   }
   const isFlood = () => {
-    const current = Math.floor(now() / 60_000)
-    if (current !== minute) fresh = 0
-    minute = current
-    fresh += 1
-    return fresh > NEW_PER_MINUTE
+    arrivals = arrivals.filter(at => Math.abs(now() - at) < 60_000)
+    if (arrivals.length >= NEW_PER_MINUTE) return true
+    arrivals.push(now())
+    return false
   }
   const byToken = (token: string): StoredMachine | undefined => {
     const hash = hashOf(token)
