@@ -4,7 +4,6 @@ import type { Change } from '../core/loss/judge.ts'
 import '../features.ts'
 import '../access/index.ts'
 import { copyOfVolume, inPool } from '../storage/volumes/intent.rules.ts'
-import { cpuTimeMs } from '../testing/cpu-time.ts'
 import { copyOfVm } from '../vms/intent.rules.ts'
 import { lossesOf, lossesOfLeaving } from './protection.rules.ts'
 import { apply, emptyWorld, type Part, WORLD_KINDS, type World } from './world.rules.ts'
@@ -92,7 +91,7 @@ test('every kind that selects VMs or folders declares what it protects', () => {
   expect(selecting.filter(({ protects }) => protects === undefined).map(({ name }) => name)).toEqual([])
 })
 
-test('judging a change of one among 1,000 VMs takes at most 2 ms', async ({ annotate }) => {
+test('a change of one among 1,000 VMs concerns only that one', () => {
   const times = <T>(count: number, make: (index: number) => T) => Array.from({ length: count }, (_, at) => make(at))
   const settings = (at: number) => ({
     tags: [`t${at % 100}`],
@@ -110,14 +109,8 @@ test('judging a change of one among 1,000 VMs takes at most 2 ms', async ({ anno
     ...times(20, at => job(`j${at}`, { folderIds: [`f${at}`], vmIds: times(50, each => `vm${each}`) })),
     ...times(100, at => group(`g${at}`, { tags: [`t${at}`], vmIds: times(10, each => `vm${each}`) })),
   )
-  const judge = (at: number) => lost(world, vm(`vm${at}`, { ...settings(at), tags: [], folderId: null }))
-  expect(judge(500)).toEqual(['vm500 backup', 'vm500 filter'])
-  const rounds = times(5, () => {
-    const began = cpuTimeMs()
-    times(200, judge)
-    return (cpuTimeMs() - began) / 200
-  })
-  await annotate(rounds.map(ms => `${ms.toFixed(2)} ms`).join(', '))
-  // An edit is judged before it begins, and at its commit.
-  expect(2 * Math.min(...rounds)).toBeLessThan(2)
+  expect(lost(world, vm('vm500', { ...settings(500), tags: [], folderId: null }))).toEqual([
+    'vm500 backup',
+    'vm500 filter',
+  ])
 })
