@@ -31,6 +31,7 @@ afterAll(async () => {
 it('keeps the tags that are added at the same time', async () => {
   await user.run('for tag in a b c,OLD; do lqx vm tag add shop $tag & done; wait; lqx vm tag rm shop B')
   expect((await vm('shop')).config.tags.sort()).toEqual(['a', 'c', 'old'])
+  expect(await user.run('lqx vm list --tag OLD --columns name')).toBe('shop')
 })
 
 it('expands and renames a disk, and prints devices and addresses', async () => {

@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import type { Vm } from '../../../mgmt/api-types.ts'
+import { parseTags, uniqueTags, withoutTags } from '../../../mgmt/src/model/vms/tags.rules.ts'
 import { hasCode } from '../../client/errors.ts'
 import { LOSS_OPTION } from '../options.ts'
 import { Session, segment } from '../session.ts'
@@ -8,9 +9,6 @@ import { say } from '../terminal.ts'
 const ATTEMPTS = 10
 
 type Change = (current: string[], given: string[]) => string[]
-
-const without: Change = (tags, others) =>
-  tags.filter(tag => !others.some(other => other.toLowerCase() === tag.toLowerCase()))
 
 /** The API replaces all tags, so this starts again when another client has changed the VM in between. */
 async function retag({ client }: Session, name: string, tagsFrom: (current: string[]) => string[]): Promise<Vm> {
@@ -32,12 +30,12 @@ const tagCommand = (description: string, change: Change) => (command: Command) =
     .option(...LOSS_OPTION)
     .action(async (name: string, words: string[]) => {
       const session = new Session(command)
-      const given = [...new Set(words.flatMap(word => word.split(/,\s*/)).filter(Boolean))]
+      const given = words.flatMap(parseTags)
       const vm = await retag(session, name, current => change(current, given))
       if (session.options.json) session.show(vm)
       say(`Tags of ${vm.name}: ${vm.config.tags.join(', ') || 'none'}`)
     })
 }
 
-export const addTagsCommand = tagCommand('Add tags to a VM', (tags, given) => [...tags, ...without(given, tags)])
-export const removeTagsCommand = tagCommand('Remove tags from a VM', without)
+export const addTagsCommand = tagCommand('Add tags to a VM', (tags, given) => uniqueTags([...tags, ...given]))
+export const removeTagsCommand = tagCommand('Remove tags from a VM', withoutTags)

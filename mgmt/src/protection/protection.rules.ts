@@ -2,6 +2,7 @@ import { selectVms } from '../backups/jobs/selection.rules.ts'
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import type { Change } from '../core/loss/judge.ts'
 import { type Loss, Protection } from '../core/loss/loss.schema.ts'
+import { hasTag } from '../model/vms/tags.rules.ts'
 import { candidateOf, groupsOf } from '../network/security/membership.rules.ts'
 import { plainText } from '../storage/volumes/intent.rules.ts'
 import { volumesOf } from '../vms/migration/migration.rules.ts'
@@ -109,7 +110,7 @@ const refOf = (kind: string, { id, name }: { id: string; name: string }): Resour
 
 /** A tag that is renamed in the VM first would pass through a loss. */
 const tagAdvice = (before: Vm, { config: { tags } }: Vm, user: string) =>
-  before.config.tags.some(tag => !tags.includes(tag)) ? ` To rename a tag, first add the new one to the ${user}.` : ''
+  before.config.tags.some(tag => !hasTag(tags, tag)) ? ` To rename a tag, first add the new one to the ${user}.` : ''
 
 function lossesOfVm(vm: Vm, next: Vm, had: Protections, has: Protections): Loss[] {
   const resource = refOf('vms', vm)

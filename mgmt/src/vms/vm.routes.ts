@@ -10,6 +10,7 @@ import { isDryRun } from '../core/http/dry-run.ts'
 import { UserData } from '../model/guest/cloud-init.schema.ts'
 import { hasHealth } from '../model/guest/health.rules.ts'
 import { NewNic, VmNicUpdate } from '../model/vms/device-config.schema.ts'
+import { hasTag } from '../model/vms/tags.rules.ts'
 import {
   Vm,
   VmAction,
@@ -70,7 +71,7 @@ export function vmRoutes(service: VmService, relations: RelationService): Routes
           (part === undefined || name.toLowerCase().includes(part)) &&
           (query.hostId === undefined || hostId === query.hostId) &&
           (folders === undefined || folders.has(folderId ?? '')) &&
-          (query.tag === undefined || query.tag.every(tag => tags.includes(tag)))
+          (query.tag === undefined || query.tag.every(tag => hasTag(tags, tag)))
         const others = (await fromOtherHosts<Vm>(request, 'vms'))
           .filter(isListed)
           .filter(vm => isWanted(vm.name, vm.state.hostId, vm.config))

@@ -19,6 +19,7 @@ import {
   UserRound,
 } from 'lucide-react'
 import type { Session, SnapshotOfVm, Task, Vm } from '../../../mgmt/api-types.ts'
+import { uniqueTags } from '../../../mgmt/src/model/vms/tags.rules.ts'
 import { type Command, UNNAMED } from '../actions/commands.ts'
 import { TASK_TONES } from '../api/task-state.ts'
 import type { HelpPage } from '../pages/help/help-pages.ts'
@@ -137,7 +138,7 @@ export function commandItem(command: Command, group: string): PaletteItem {
 
 /** Each tag links to its VMs. */
 export const tagItems = (vms: readonly Vm[]): PaletteItem[] =>
-  [...new Set(vms.flatMap(vm => vm.config.tags))].map(tag => ({
+  uniqueTags(vms.flatMap(vm => vm.config.tags)).map(tag => ({
     id: tag,
     group: 'Tags',
     label: tag,

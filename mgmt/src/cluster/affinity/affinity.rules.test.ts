@@ -22,6 +22,10 @@ describe('a host for a VM', () => {
   const judge = (rules: Rule[], hostId: string, vms: LocatedVm[], of = vm('new', '')) =>
     judgeHost(of, hostId, rules, vms)
 
+  it('compares tags without regard to case', () => {
+    expect(judge([rule('apart')], 'a', [vm('web-1', 'a', { tags: ['WEB'] })]).refusal).toContain('keeps them apart')
+  })
+
   it('has none of those that a rule keeps apart from it', () => {
     const vms = [vm('web-1', 'a'), vm('db', 'b', { tags: [] }), vm('web-2', 'c', { isOn: false })]
     expect(judge([rule('apart')], 'a', vms)).toEqual({

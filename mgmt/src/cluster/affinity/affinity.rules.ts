@@ -1,6 +1,6 @@
 import type { InProject } from '../../core/api/project-id.ts'
 import { nameSome } from '../../core/lib/name-some.ts'
-import { coversProject } from '../../model/projects/tag-projects.rules.ts'
+import { isSelectedByTag } from '../../model/projects/tag-projects.rules.ts'
 import { isSameZone } from '../zones/zone.rules.ts'
 import type { PlacementRuleConfig, PlacementRuleProblem } from './affinity.schema.ts'
 
@@ -44,9 +44,7 @@ export type Candidate = Pick<LocatedVm, 'tags' | 'projectId'> & {
 }
 
 export const concerns = ({ config }: Pick<Rule, 'config'>, vm: Candidate): boolean =>
-  config.enabled &&
-  ((vm.id !== undefined && config.vmIds.includes(vm.id)) ||
-    (vm.tags.some(tag => config.tags.includes(tag)) && coversProject(config.tagProjects, vm)))
+  config.enabled && ((vm.id !== undefined && config.vmIds.includes(vm.id)) || isSelectedByTag(config, vm, vm.tags))
 
 /** How well a host satisfies the rules of a VM. */
 export interface Verdict {

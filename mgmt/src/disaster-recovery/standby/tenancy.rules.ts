@@ -1,4 +1,5 @@
 import { DEFAULT_PROJECT_ID, projectIdOf } from '../../core/api/project-id.ts'
+import { hasTag } from '../../model/vms/tags.rules.ts'
 import { type Group, isInGroup } from '../../network/security/membership.rules.ts'
 import type { Manifest } from '../../vms/backup/contents.rules.ts'
 import type { Origin } from '../../vms/backup/origin.schema.ts'
@@ -48,7 +49,7 @@ export function tenancyOf(manifest: Manifest, mappings: Mappings, here: Surround
   )
   // A customer has chosen these tags, so they must not select the rules of the operator.
   const isGuest = source !== DEFAULT_PROJECT && projectId === DEFAULT_PROJECT_ID
-  const hadHere = (tag: string) => isBack && here.former?.tags.includes(tag)
+  const hadHere = (tag: string) => isBack && hasTag(here.former?.tags ?? [], tag)
   const selects = (tag: string) => usable.some(group => !group.config.mandatory && isMemberWith([tag])(group))
   const { kept: tags = [], dropped: droppedTags = [] } = Object.groupBy(manifest.config.tags, tag =>
     isGuest && selects(tag) && !hadHere(tag) ? 'dropped' : 'kept',

@@ -2,6 +2,7 @@ import { DEFAULT_PROJECT_ID, type InProject, projectIdOf } from '../../core/api/
 import type { Reference } from '../../core/kinds/declarations.ts'
 import type { Level } from '../../core/level/level.ts'
 import type { Site } from '../../core/restore/restorer.ts'
+import { hasAnyTag } from '../vms/tags.rules.ts'
 import type { TagProjects } from './tag-projects.schema.ts'
 
 export interface InTagProjects {
@@ -22,8 +23,7 @@ export const isSelectedByTag = (
   { tags, tagProjects }: InTagProjects & { tags: readonly string[] },
   vm: InProject,
   ownTags: readonly string[],
-): boolean =>
-  tags.some(tag => ownTags.some(own => own.toLowerCase() === tag.toLowerCase())) && coversProject(tagProjects, vm)
+): boolean => hasAnyTag(ownTags, tags) && coversProject(tagProjects, vm)
 
 export function requireTagProjects(level: Pick<Level, 'require'>, { tagProjects }: InTagProjects): undefined {
   if (tagProjects !== undefined) level.require(LEVEL, 'Choosing the projects of tags')

@@ -37,6 +37,7 @@ import {
   VmShownNic,
 } from './device-config.schema.ts'
 import { DiskBus, Identity, NicModel } from './devices.schema.ts'
+import { uniqueTags } from './tags.rules.ts'
 
 export const Firmware = z.enum(['uefi', 'bios'])
 export const GuestType = z.enum(['linux', 'windows', 'other'])
@@ -46,7 +47,7 @@ export const BootDevice = z.enum(['disk', 'cdrom', 'network'])
 
 const Tags = z.array(z.string().min(1).max(LIMITS.tags.length)).max(LIMITS.tags.max)
 /** Tags in a request: without outer spaces, each once. */
-export const TagsInput = Tags.overwrite(tags => [...new Set(tags.map(tag => tag.trim()))].filter(tag => tag !== ''))
+export const TagsInput = Tags.overwrite(uniqueTags)
 
 const FolderId = refersTo('folders', Id)
   .nullable()

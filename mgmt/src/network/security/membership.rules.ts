@@ -1,4 +1,5 @@
 import { type InProject, isSameProject, projectIdOf } from '../../core/api/project-id.ts'
+import { hasAnyTag } from '../../model/vms/tags.rules.ts'
 import type { NetworkConfig } from '../network.schema.ts'
 import type { SecurityGroupConfig } from './security-group.schema.ts'
 
@@ -23,7 +24,7 @@ export const candidateOf = (vm: InProject & { id: string; config: Pick<Candidate
 })
 
 export const isMember = ({ vmIds, tags }: Pick<SecurityGroupConfig, 'vmIds' | 'tags'>, vm: Candidate): boolean =>
-  vmIds.includes(vm.vmId) || tags.some(tag => vm.tags.some(own => own.toLowerCase() === tag.toLowerCase()))
+  vmIds.includes(vm.vmId) || hasAnyTag(vm.tags, tags)
 
 export const isMandatoryFor = (
   { scope, projectIds }: NonNullable<SecurityGroupConfig['mandatory']>,

@@ -1,5 +1,6 @@
 import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import type { DiskBus, Identity, NicModel } from '../../model/vms/devices.schema.ts'
+import { uniqueTags } from '../../model/vms/tags.rules.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
 import { bytesOfChain, type Chain } from './chain.rules.ts'
@@ -80,7 +81,9 @@ export function planSource(
     firmware,
     secureBoot: source.secureBoot && firmware === 'uefi',
     identity: choices.keepBiosUuid ? source.identity : {},
-    tags: [...new Set(source.tags)].filter(tag => tag.length <= LIMITS.tags.length).slice(0, LIMITS.tags.max),
+    tags: uniqueTags(source.tags)
+      .filter(tag => tag.length <= LIMITS.tags.length)
+      .slice(0, LIMITS.tags.max),
     disks: source.disks.map((disk, index) => {
       const chain = files.chains[index]
       const sizeBytes = disk.sizeBytes || bytesOfChain(chain ?? [])

@@ -1,4 +1,5 @@
 import { formatSize } from '../../core/lib/size.ts'
+import { uniqueTags, withoutTags } from '../../model/vms/tags.rules.ts'
 import { NIC_MODELS, whyNotTheseBuses } from '../devices/devices.rules.ts'
 import { serialOnBus } from '../devices/serial.rules.ts'
 import { busLabel } from './devices.rules.ts'
@@ -62,7 +63,7 @@ function machine(plan: ImportPlan, { kept, changed, actions }: ImportReport): vo
   if (plan.description.length < source.description.trim().length)
     changed.push('The description is shortened to 2000 characters.')
   if (plan.tags.length > 0) kept.push(`Tags: ${listed(plan.tags)}`)
-  const tags = source.tags.filter(tag => !plan.tags.includes(tag))
+  const tags = withoutTags(uniqueTags(source.tags), plan.tags)
   if (tags.length > 0) changed.push(`These tags exceed the limits, and are not imported: ${listed(tags)}.`)
 }
 
