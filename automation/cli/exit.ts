@@ -1,3 +1,4 @@
+import { describeIssue } from '../../mgmt/src/core/api/field-words.rules.ts'
 import { ApiFailure } from '../client/errors.ts'
 import { lossesOf } from '../client/losses.ts'
 import { isValues, UsageError } from '../commands/values.ts'
@@ -19,7 +20,7 @@ function hintsFor({ code, message, details, requestId, afterLostResponse }: ApiF
     .filter(isValues)
     .filter(issue => !message.includes(String(issue.message)))
   return [
-    ...issues.map(issue => `${issue.path}: ${issue.message}`),
+    ...issues.map(issue => describeIssue(String(issue.path), String(issue.message))),
     ...(afterLostResponse ? ['The change may have been made. Check before you repeat it.'] : []),
     ...(code === 'unauthenticated' || code === 'untrusted'
       ? ['"lqx login HOST" stores a new token and certificate.']

@@ -95,6 +95,7 @@ async function sendOnce(method: Method, path: string, given: AnyOptions): Promis
   })
   if (response.ok) return response
   const failure = await failureOf(response)
+  failure.sent = body
   // By the status, because another site can put any code into a body.
   if (response.status === 401 && ['unauthenticated', 'second_factor_required'].includes(failure.code))
     onUnauthenticated()

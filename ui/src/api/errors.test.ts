@@ -28,7 +28,7 @@ it('finds the messages of single fields', () => {
     { in: 'body', path: 'odd', message: 7 },
   ]
   const failure = new ApiFailure(400, { code: 'invalid_request', message: 'Not valid', details: { issues } })
-  expect(fieldErrors(failure)).toEqual({ 'config.subnet': 'is no network', 'disks.0': 'too large' })
+  expect(fieldErrors(failure)).toEqual({ 'config.subnet': 'It is no network.', 'disks.0': 'Too large.' })
   expect(fieldErrors(new ApiFailure(500, { code: 'internal', message: 'x' }))).toEqual({})
   expect(fieldErrors(new Error('x'))).toEqual({})
 })

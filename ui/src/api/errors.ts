@@ -1,4 +1,5 @@
 import type { ErrorBody } from '../../../mgmt/api-types.ts'
+import { asSentence } from '../../../mgmt/src/core/api/field-words.rules.ts'
 
 /**
  * `network`: no response; `unexpected`: not a response of the API; `file_changed`: a selected local file has changed;
@@ -13,6 +14,8 @@ export class ApiFailure extends Error {
   readonly code: FailureCode
   readonly requestId: string | undefined
   readonly details: Record<string, unknown> | undefined
+  /** The body of the request, by which a form recognises a refused value. */
+  sent: unknown
 
   constructor(
     status: number,
@@ -83,7 +86,7 @@ export function fieldErrors(error: unknown): Record<string, string> {
   return Object.fromEntries(
     issues.flatMap((issue: { path?: unknown; message?: unknown }) =>
       typeof issue.message === 'string' && issue.path !== undefined
-        ? [[Array.isArray(issue.path) ? issue.path.join('.') : String(issue.path), issue.message]]
+        ? [[Array.isArray(issue.path) ? issue.path.join('.') : String(issue.path), asSentence(issue.message)]]
         : [],
     ),
   )

@@ -103,6 +103,7 @@ export function useForm<Resource extends object | undefined, Draft extends objec
     },
     /** The properties of an `Input` or a `TextArea`. */
     text: (key: KeysOf<Draft, string>) => ({
+      'data-name': key,
       value: draft[key] as string,
       onChange: (event: { target: { value: string } }) => set(key, event.target.value),
     }),

@@ -1,5 +1,4 @@
 import { STATUS_CODES } from 'node:http'
-import { hasZodFastifySchemaValidationErrors } from '@fastify/type-provider-zod'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { ErrorBody } from '../api/error-body.ts'
 import { ApiError, type ErrorCode } from '../api/errors.ts'
@@ -19,29 +18,11 @@ const BY_STATUS: Record<number, [ErrorCode, string]> = {
   431: ['too_large', 'The headers are too large.'],
 }
 
-/** More than any form has fields; a long list can have an issue for each item. */
-const MAX_ISSUES = 100
-
-/** Lists the invalid fields with their dotted paths, for forms. */
-function validationError(error: FastifyError): ApiError {
-  const context = error.validationContext ?? 'request'
-  const validation = hasZodFastifySchemaValidationErrors(error) ? error.validation : []
-  const issues = validation.slice(0, MAX_ISSUES).map(({ instancePath, message }) => ({
-    in: context,
-    path: instancePath.replace(/^\//, '').replaceAll('/', '.'),
-    message: message ?? 'is not valid',
-  }))
-  const first = issues[0]
-  const what = first === undefined ? '' : `: ${first.path === '' ? '' : `${first.path}: `}${first.message}`
-  return new ApiError('invalid_request', `The ${context} is not valid${what}`, { details: { issues } })
-}
-
 /** The error to show to the client; undefined when it is internal. */
 export function clientError(error: unknown): ApiError | undefined {
   if (error instanceof ApiError) return error
   if (!(error instanceof Error)) return undefined
   const known: Partial<FastifyError> = error
-  if (known.validation !== undefined) return validationError(error as FastifyError)
   if (known.code === 'FST_ERR_CTP_INVALID_JSON_BODY' || known.code === 'FST_ERR_CTP_EMPTY_JSON_BODY') {
     return new ApiError('invalid_request', 'The body is not valid JSON.', { cause: error })
   }
@@ -51,8 +32,13 @@ export function clientError(error: unknown): ApiError | undefined {
   return new ApiError(code, message, { cause: error })
 }
 
+/** A message may quote the request, and must not grow with it. Its end is kept, because that says what to do. */
+const MAX_MESSAGE = 3000
+const bounded = (message: string) =>
+  message.length > MAX_MESSAGE ? `${message.slice(0, MAX_MESSAGE / 3)}…${message.slice(-MAX_MESSAGE / 6)}` : message
+
 export function errorBody(error: ApiError, requestId: string): ErrorBody {
-  const body = { code: error.code, message: error.message, requestId }
+  const body = { code: error.code, message: bounded(error.message), requestId }
   return error.details === undefined ? body : { ...body, details: error.details }
 }
 

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { ApiError } from '../api/errors.ts'
 import { collectionOfField, collectionOfParameter } from '../api/references.ts'
 import { partsOf } from './length-limits.ts'
+import { parseRequest } from './validation.ts'
 
 /** Finds the items of a collection by name, ignoring case. */
 export interface NameLookup {
@@ -42,9 +43,8 @@ function hasIds(schema: unknown): boolean {
 
 /** The paths at which `schema` expects an id, and `value` has another text. */
 function pathsOfNames(schema: z.ZodType, value: unknown): Path[] {
-  const issues = schema.safeParse(value).error?.issues ?? []
-  const paths = issues.flatMap(issue =>
-    issue.code === 'invalid_format' && issue.format === 'uuid' ? [issue.path] : [],
+  const paths = parseRequest(schema, value).issues.flatMap(issue =>
+    issue.code === 'invalid_format' && issue.format === 'uuid' ? [issue.path ?? []] : [],
   )
   // The other names are looked up in the project.
   const rank = ([field]: Path) => Number(field !== 'projectId')

@@ -1,7 +1,8 @@
-import { serializerCompiler as zodSerializer, validatorCompiler as zodValidator } from '@fastify/type-provider-zod'
+import { serializerCompiler as zodSerializer } from '@fastify/type-provider-zod'
 import type { FastifyInstance } from 'fastify'
 import type { z } from 'zod'
 import { abortAtMaxLength } from './length-limits.ts'
+import { parseRequest, refusalOf } from './validation.ts'
 
 /** Texts of at least this length are encoded once here, instead of piece by piece during encryption. */
 const LARGE = 16 * 1024
@@ -17,9 +18,12 @@ const toJson = (response: unknown): string => {
  * has checked the handlers' types, and validating a long list costs more than everything else (adr/0003).
  */
 export function useSchemas(app: FastifyInstance, { validateResponses }: { validateResponses: boolean }): void {
-  app.setValidatorCompiler<z.ZodType>(route => {
-    abortAtMaxLength(route.schema)
-    return zodValidator(route)
+  app.setValidatorCompiler<z.ZodType>(({ schema, httpPart }) => {
+    abortAtMaxLength(schema)
+    return input => {
+      const { value, issues } = parseRequest(schema, input)
+      return issues.length === 0 ? { value } : { error: refusalOf(issues, httpPart) }
+    }
   })
   app.setSerializerCompiler(validateResponses ? zodSerializer : () => toJson)
 }

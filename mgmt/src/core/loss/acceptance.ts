@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { ApiError } from '../api/errors.ts'
+import { invalidIssues } from '../api/invalid-field.ts'
 import { type Loss, type LossDetails, LossKind } from './loss.schema.ts'
 
 const TICKET = /^t[0-9a-f]{16}$/
@@ -42,10 +43,7 @@ export function parseAcceptance(text: string): Acceptance {
   const kinds = LossKind.array().safeParse(words.filter(word => !TICKET.test(word))).data
   if (kinds === undefined || words.length > MAX_WORDS) {
     const message = `use the ticket of a refusal, or a comma-separated list of ${LossKind.options.join(', ')}`
-    const issues = [{ in: 'querystring', path: 'acceptLoss', message }]
-    throw new ApiError('invalid_request', `The querystring is not valid: acceptLoss: ${message}`, {
-      details: { issues },
-    })
+    throw invalidIssues([{ in: 'querystring', path: 'acceptLoss', message }])
   }
   const stated = new Set(kinds)
   const redeemed = new Set<string>()

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
-import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { requireValid } from '../../core/http/validation.ts'
 import { taskSucceeded } from '../../core/restore/kind-restorer.ts'
 import { missing, present, readable } from '../../core/restore/report.rules.ts'
 import type { RestoreChoice, RestoreSecret } from '../../core/restore/restore.schema.ts'
@@ -34,9 +34,7 @@ function secretsOf({ user, mutualUser }: SavedTarget): RestoreSecret[] {
 function requestFor({ target, portals, user, mutualUser }: SavedTarget, secrets: RestoreRun['secrets']) {
   const mutual = mutualUser ? { user: mutualUser, password: secrets.mutualSecret } : undefined
   const chap = user === null ? undefined : { user, password: secrets.secret, mutual }
-  const { data, error } = ConnectTarget.safeParse({ target, portals: portals.map(({ address }) => address), chap })
-  if (data !== undefined) return data
-  throw new ApiError('invalid_request', `Check ${error.issues[0]?.path.join('.')}: ${error.issues[0]?.message}.`)
+  return requireValid(ConnectTarget, { target, portals: portals.map(({ address }) => address), chap })
 }
 
 const hostsChoice = ({ isShared }: SavedTarget, { host }: Site): RestoreChoice => ({

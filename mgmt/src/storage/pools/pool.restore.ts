@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { Id, Name } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { requireValid } from '../../core/http/validation.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
 import { restorerFor, taskSucceeded } from '../../core/restore/kind-restorer.ts'
@@ -41,12 +42,7 @@ export function poolRestorer(
     const secret = needsPassphrase(source)
       ? { passphrase: secrets.secret }
       : source.type === 'ceph' && { key: secrets.secret }
-    const { data, error } = PoolCreate.safeParse({ name, description: config.description, source, ...secret })
-    if (data === undefined)
-      throw new ApiError(
-        'invalid_request',
-        `Check the ${error.issues[0]?.path.join('.')}: ${error.issues[0]?.message}.`,
-      )
+    const data = requireValid(PoolCreate, { name, description: config.description, source, ...secret })
     const { task, poolId } = await poolChanges.create(data, by)
     await taskSucceeded(core, task)
     // Local pools recover their volumes and images automatically.

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { ApiError } from '../../core/api/errors.ts'
+import { invalidIssues } from '../../core/api/invalid-field.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { InProject } from '../../core/api/project-id.ts'
 import { hostNameFrom } from '../../model/guest/cloud-init.rules.ts'
@@ -17,9 +17,7 @@ import { userDataParser } from './user-data.parser.ts'
 
 /** Refuses a value like the validation of a schema would. */
 function refuse(path: string, message: string): never {
-  throw new ApiError('invalid_request', `The body is not valid: ${path}: ${message}`, {
-    details: { issues: [{ in: 'body', path, message }] },
-  })
+  throw invalidIssues([{ in: 'body', path, message }])
 }
 
 /** The schema cannot check user data, because only the sandbox parses YAML. */

@@ -1,4 +1,5 @@
 import type { TimelineEntry, TimelineGap } from '../../../../mgmt/api-types.ts'
+import { wordsOfKey } from '../../../../mgmt/src/core/api/field-words.rules.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 export const KINDS: Record<TimelineEntry['kind'], string> = {
@@ -31,28 +32,13 @@ export const statusOf = (entry: TimelineEntry, gaps: readonly TimelineGap[]): { 
     ? { tone: 'neutral', label: 'Unknown' }
     : STATUSES[entry.status]
 
-const WORDS: Readonly<Record<string, string>> = {
-  cpu: 'CPU',
-  cpus: 'CPUs',
-  vcpus: 'vCPUs',
-  url: 'URL',
-  mac: 'MAC',
-  vlan: 'VLAN',
-  nics: 'adapters',
-  vm: 'VM',
-  iops: 'IOPS',
-}
-
 /** `memoryMiB` becomes "Memory (MiB)", and `startOrder.delaySeconds` "Start order › delay seconds". */
-export function fieldLabel(field: string): string {
-  const [, name = field, unit] = /^(.+?)(MiB|GiB)?$/.exec(field.replace(/Id(s?)$/, '$1')) ?? []
-  const words = name
-    .replace(/([a-z])([A-Z])/g, (_, last, first) => `${last} ${first.toLowerCase()}`)
-    .replace(/[a-z]+/g, word => (Object.hasOwn(WORDS, word) ? (WORDS[word] ?? word) : word))
-    .replaceAll('.', ' › ')
+export const fieldLabel = (field: string): string =>
+  field
+    .split('.')
+    .map(wordsOfKey)
+    .join(' › ')
     .replace(/^[a-z](?![A-Z])/, letter => letter.toUpperCase())
-  return unit === undefined ? words : `${words} (${unit})`
-}
 
 export const valueLabel = (value: string | null): string =>
   value === null ? 'none' : value === 'true' ? 'yes' : value === 'false' ? 'no' : value
