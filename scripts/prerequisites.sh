@@ -10,7 +10,7 @@ required="
   qemu-system-x86 qemu-utils ovmf slirp4netns procps
   xorriso fdisk e2fsprogs dosfstools mtools busybox-static cpio sbsigntool
   chromium-headless-shell shellcheck openssl git curl jq nftables dnsmasq-base libvirt-clients swtpm pebble tinyproxy-bin
-  cryptsetup-bin libarchive-tools libfaketime iproute2 zsh
+  cryptsetup-bin libarchive-tools libfaketime iproute2 zsh xfsprogs nbdkit libnbd-bin fuse3
 "
 
 installed() {

@@ -13,6 +13,7 @@ import { aboveReserve } from '../pools/pool.reserve.ts'
 import type { DiskFile, PoolDriver } from '../storage.driver.ts'
 import { freeSpaceIn, usableBytesIn } from '../storage.rules.ts'
 import { createLayerFiles } from './layer.files.ts'
+import { isLong, makeLong } from './layer.length.ts'
 import { identicalFiles, overlayCreator } from './layer.overlay.ts'
 import { applyRemedy, checkIntegrity, measured, measuredForeign, readingForeign } from './pool.convert.ts'
 import { createFilePool } from './pool.files.ts'
@@ -42,6 +43,8 @@ function explainTooLarge(cause: unknown): never {
 
 /** A file that is missing or locked is reported by the step that needs it. */
 const repairBitmaps = (file: DiskFile) => removeBrokenBitmaps(file).catch(() => {})
+
+const makeNewLong = (path: string) => makeLong({ path, format: 'qcow2' }, { isNew: true })
 
 /**
  * Runs `make` for a new file; when that fails in any way, the file is deleted and a full disk is reported as
@@ -108,7 +111,8 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
     {
       async create(path, base, sizeBytes) {
         await online()
-        await removeOnFailure(path, () => makeOverlay(path, base, sizeBytes), { isMovedNext: true })
+        const make = () => makeOverlay(path, base, sizeBytes).then(() => makeNewLong(path))
+        await removeOnFailure(path, make, { isMovedNext: true })
       },
       merge: (upper, lower, progress, signal) =>
         copying(percent => qemuLayers.commit(upper.path, lower.path, percent, signal), progress),
@@ -128,6 +132,8 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       async ensurePermanentName(volume, how) {
         const file = await layers.ensurePermanentName(volume, how)
         if (!how?.isNew) await repairBitmaps(file)
+        // A short file is only slower, and a full pool must not keep its VM from starting.
+        await makeLong(file, how).catch(() => {})
         return file
       },
     },
@@ -202,7 +208,9 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       const { path, format } = pool.currentFile(volume)
       await repairBitmaps({ path, format })
       try {
-        await qemuImg.resize(path, format, sizeBytes, undefined, { isThick: volume.config?.provisioning === 'thick' })
+        // The overlay of a thick volume is thin.
+        const isThick = volume.config?.provisioning === 'thick' && !(await isLong(path))
+        await qemuImg.resize(path, format, sizeBytes, undefined, { isThick })
         await files.sync(path)
       } catch (error) {
         if (qemuImg.isLocked(error)) {
@@ -277,11 +285,11 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
     },
 
     createLayer: ({ file, base }, sizeBytes, cancelled, provisioning) =>
-      fill(file.path, cancelled, signal =>
-        base === undefined
-          ? qemuImg.createQcow2(file.path, sizeBytes, signal, { isThick: provisioning === 'thick' })
-          : qemuLayers.createOverlay(file.path, base, sizeBytes),
-      ),
+      fill(file.path, cancelled, async signal => {
+        if (base !== undefined) await qemuLayers.createOverlay(file.path, base, sizeBytes)
+        else await qemuImg.createQcow2(file.path, sizeBytes, signal, { isThick: provisioning === 'thick' })
+        await makeNewLong(file.path)
+      }),
 
     async bootFirmwareOf(file, signal) {
       const path = pool.uploadedPath(file)

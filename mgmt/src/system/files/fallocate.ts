@@ -13,3 +13,8 @@ export async function canAllocate(path: string): Promise<boolean> {
     return !(error instanceof ExecError && error.stderr.includes('not supported'))
   }
 }
+
+/** Makes a file at least this long. Unlike a truncation, that cannot cut off what another process has just written. */
+export async function lengthen(path: string, bytes: number): Promise<void> {
+  await exec('fallocate', [`--offset=${bytes - 1}`, '--length=1', '--', path])
+}

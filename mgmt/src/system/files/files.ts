@@ -237,6 +237,10 @@ export async function listNames(path: string): Promise<string[]> {
   return (await unlessMissing(readdir(path))) ?? []
 }
 
+const XFS_MAGIC = 0x5846_5342
+
+export const isOnXfs = async (path: string): Promise<boolean> => (await statfs(path)).type === XFS_MAGIC
+
 /** Size and free space (for everybody, not only root) of the file system that holds `path`. */
 export async function spaceOf(path: string): Promise<{ capacityBytes: number; availableBytes: number }> {
   const info = await statfs(path)
