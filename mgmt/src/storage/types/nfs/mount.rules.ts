@@ -5,6 +5,9 @@ import type { NfsSource } from './source.schema.ts'
 /** QEMU's user and group on every host; the image fixes their numbers. */
 const QEMU = { user: 64_055, group: 105 }
 
+/** One connection would keep all VMs of a host on one link of a bond, and on one receive queue. */
+const CONNECTIONS = 4
+
 const SAFE = ['noatime', 'nosuid', 'nodev', 'noexec']
 
 /**
@@ -21,7 +24,7 @@ export function mountOptions(
   family: 4 | 6 = 4,
 ): string[] {
   // `tcp` means IPv4 only (nfs(5)).
-  const options = ['hard', 'retry=0', `proto=${family === 6 ? 'tcp6' : 'tcp'}`, ...SAFE]
+  const options = ['hard', 'retry=0', `proto=${family === 6 ? 'tcp6' : 'tcp'}`, `nconnect=${CONNECTIONS}`, ...SAFE]
   // Locks of NFS 3 need two more services on both sides, which listen on the network.
   const spoken = version === '3' ? ['vers=3', 'nolock'] : [`vers=${version}`]
   return [...spoken, ...options, ...(port === undefined ? [] : [`port=${port}`])]
