@@ -1,4 +1,4 @@
-import { ExecError } from '../exec.ts'
+import { ExecError, exec } from '../exec.ts'
 import { runOutside } from '../systemd/run-outside.ts'
 
 /**
@@ -43,11 +43,18 @@ export async function format(device: string, { uuid, label, sectorBytes, isRando
   await cryptsetup(['luksFormat', ...header, ...(isRandom ? FOR_RANDOM_KEY : FOR_PASSPHRASE), '--', device], secret)
 }
 
+/** The work queues of dm-crypt sort requests for a rotating disk, and only delay them on flash. */
+async function queuesFor(device: string): Promise<string[]> {
+  const { stdout } = await exec('lsblk', ['--nodeps', '--noheadings', '--output=ROTA', '--', device])
+  return stdout.trim() === '0' ? ['--perf-no_read_workqueue', '--perf-no_write_workqueue'] : []
+}
+
 /** Creates /dev/mapper/`name`; false for a wrong secret. With `slot`, no other one is tried. */
 export async function unlock(device: string, name: string, secret: string, slot?: number): Promise<boolean> {
   // With its key in the kernel's keyring, it could not be enlarged without the passphrase.
   const how = ['--allow-discards', '--disable-keyring', ...(slot === undefined ? [] : [`--key-slot=${slot}`])]
-  return (await cryptsetup(['open', ...how, '--', device, name], secret).catch(unlessWrong)) !== undefined
+  const open = ['open', ...how, ...(await queuesFor(device)), '--', device, name]
+  return (await cryptsetup(open, secret).catch(unlessWrong)) !== undefined
 }
 
 /** Fails while the device is in use. */

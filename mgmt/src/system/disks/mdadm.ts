@@ -58,6 +58,9 @@ export async function arrayWithUuid(uuid: string): Promise<string | undefined> {
   return undefined
 }
 
+/** The first write to a chunk flushes both disks, so mdadm's 64 MiB double the cost of scattered writes. */
+const BITMAP = ['--bitmap=internal', '--bitmap-chunk=1G']
+
 /** Without an initial synchronisation: whatever is read later was written to both disks before. */
 export async function createMirror(
   { arrayUuid, label }: Omit<ArrayMemberDisk, 'path'>,
@@ -66,7 +69,7 @@ export async function createMirror(
 ): Promise<void> {
   const [homeHost, name] = label.split(':')
   const identity = [`--uuid=${arrayUuid}`, `--homehost=${homeHost}`, `--name=${name}`]
-  const kind = ['--level=1', '--raid-devices=2', '--metadata=1.2', '--bitmap=internal', `--size=${sizeBytes / 1024}K`]
+  const kind = ['--level=1', '--raid-devices=2', '--metadata=1.2', ...BITMAP, `--size=${sizeBytes / 1024}K`]
   await mdadm(['--create', linkOf(arrayUuid), ...identity, ...kind, '--assume-clean', '--run'], disks)
   // An earlier array on these disks had its signatures in the same place.
   const zeros = ['if=/dev/zero', `of=${linkOf(arrayUuid)}`, 'bs=1M', 'count=16', 'conv=nocreat,fsync', 'status=none']
