@@ -44,7 +44,11 @@ async function ours({ engine, directory }: LocalEngine, qcow2: string): Promise<
       parentId = (await engine.backup(repository, request, NEVER)).backup.id
     },
     async restore(into) {
-      const socket = await engine.startExport(repository, { id: 'bench', backupId: parentId ?? '' }, NEVER)
+      const socket = await engine.startExport(
+        repository,
+        { id: 'bench', isCopied: true, backupId: parentId ?? '' },
+        NEVER,
+      )
       execFileSync('qemu-img', ['convert', '-f', 'raw', `nbd+unix:///vda?socket=${socket}`, join(into, 'vda.raw')])
       await engine.stopExport('bench')
     },

@@ -42,7 +42,7 @@ async function backUp(local: LocalEngine, threads: number, { path, sizeBytes }: 
   })
   const restore = async (count: number) => {
     const engine = local.host(`host-${threads}`, count)
-    const socket = await engine.startExport(repository, { id: 'bench', backupId }, NEVER)
+    const socket = await engine.startExport(repository, { id: 'bench', isCopied: true, backupId }, NEVER)
     const copy = ['convert', '-f', 'raw', '-O', 'qcow2', `nbd+unix:///vda?socket=${socket}`, `${path}.restored`]
     const restoring = await usageDuring(
       () => ({ worker: [local.lastWorker()?.pid ?? 0] }),

@@ -171,6 +171,8 @@ export interface ExportRequest extends BandwidthLimit {
   sinceId?: string | undefined
   /** Serves zeros in place of damaged chunks. */
   salvage?: boolean | undefined
+  /** The disks are read from start to end, and no guest waits behind what is read ahead. */
+  isCopied?: boolean | undefined
 }
 
 /**

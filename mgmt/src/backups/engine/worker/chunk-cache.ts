@@ -10,47 +10,56 @@ function release(entry: Entry): void {
   if (--entry.holders === 0) entry.data.then(free, () => {})
 }
 
-/** The most recently used chunks. The memory of the others is freed as soon as no request uses them. */
+function keep(entries: Map<number, Entry>, capacity: number, chunk: number, entry: Entry): void {
+  for (const [oldest, evicted] of entries) {
+    if (entries.size < capacity) break
+    entries.delete(oldest)
+    release(evicted)
+  }
+  entries.set(chunk, entry)
+}
+
+/**
+ * The most recently used chunks, and those that were read ahead and are not used yet. The memory of the others is freed as
+ * soon as no request uses them.
+ */
 export class ChunkCache {
-  private readonly capacity: number
+  private readonly capacity: { used: number; ahead: number }
   private readonly fetch: (chunk: number) => Promise<Buffer>
   /** In the order of their last use. */
-  private readonly entries = new Map<number, Entry>()
+  private readonly used = new Map<number, Entry>()
+  private readonly ahead = new Map<number, Entry>()
 
-  constructor(capacity: number, fetch: (chunk: number) => Promise<Buffer>) {
+  constructor(capacity: ChunkCache['capacity'], fetch: (chunk: number) => Promise<Buffer>) {
     this.capacity = capacity
     this.fetch = fetch
   }
 
   has(chunk: number): boolean {
-    return this.entries.has(chunk)
+    return this.used.has(chunk) || this.ahead.has(chunk)
   }
 
   /** The data is valid until `request` is disposed of. */
   get(chunk: number, request: DisposableStack): Promise<Buffer> {
-    const entry = request.adopt(this.load(chunk), release)
-    entry.holders++
+    const entry = this.used.get(chunk) ?? this.ahead.get(chunk) ?? this.load(chunk)
+    this.forget(chunk)
+    keep(this.used, this.capacity.used, chunk, entry)
+    request.adopt(entry, release).holders++
     return entry.data
   }
 
   prefetch(chunk: number): void {
-    this.load(chunk)
+    if (!this.has(chunk)) keep(this.ahead, this.capacity.ahead, chunk, this.load(chunk))
+  }
+
+  private forget(chunk: number): void {
+    this.used.delete(chunk)
+    this.ahead.delete(chunk)
   }
 
   private load(chunk: number): Entry {
-    const { entries } = this
-    let entry = entries.get(chunk)
-    if (entry === undefined) {
-      entry = { data: this.fetch(chunk), holders: 1 }
-      entry.data.catch(() => entries.delete(chunk))
-    }
-    entries.delete(chunk)
-    for (const [oldest, evicted] of entries) {
-      if (entries.size < this.capacity) break
-      entries.delete(oldest)
-      release(evicted)
-    }
-    entries.set(chunk, entry)
+    const entry = { data: this.fetch(chunk), holders: 1 }
+    entry.data.catch(() => this.forget(chunk))
     return entry
   }
 }

@@ -128,7 +128,7 @@ export async function readFiles(
   return Object.fromEntries(files.entries().flatMap(([name, text]) => (text === undefined ? [] : [[name, text]])))
 }
 
-export type ServedBackup = Pick<ExportRequest, 'backupId' | 'sinceId' | 'salvage'>
+export type ServedBackup = Pick<ExportRequest, 'backupId' | 'sinceId' | 'salvage' | 'isCopied'>
 
 /** Undefined when the backup is damaged or deleted. */
 const unlessLost = <T>(reading: Promise<T>): Promise<T | undefined> =>
@@ -166,7 +166,7 @@ function failedReads(context: WorkerContext, path: string) {
 /** Serves the disks of a backup until the result is disposed of. */
 export async function serveBackup(
   context: WorkerContext,
-  { backupId, sinceId, salvage }: ServedBackup,
+  { backupId, sinceId, salvage, isCopied }: ServedBackup,
   { socket, problems }: ReturnType<typeof exportFiles>,
 ): Promise<AsyncDisposable> {
   const { repository } = await context.openDamaged()
@@ -188,8 +188,8 @@ export async function serveBackup(
         if (hole === undefined) throw error
         return Buffer.alloc(hole.length)
       })
-    disks.set(name, exportedDisk(list, fetch))
-    disks.set(changesName(name), exportedChanges(list, since?.get(name), fetch))
+    disks.set(name, exportedDisk(list, fetch, { isCopied }))
+    disks.set(changesName(name), exportedChanges(list, since?.get(name), fetch, { isCopied }))
   }
   const server = await serveNbd(socket, disks)
   resources.defer(() => server.close())

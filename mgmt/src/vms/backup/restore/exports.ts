@@ -7,18 +7,18 @@ import type { BackupRef } from '../backup.port.ts'
 /** An export is named like the AppArmor profile of the VM that it is for, which may open no other. */
 const PREFIX = 'libvirt-'
 
-export type Exported = BackupRef & Pick<ExportRequest, 'sinceId' | 'bytesPerSecond' | 'salvage'>
+export type Exported = BackupRef & Pick<ExportRequest, 'sinceId' | 'bytesPerSecond' | 'salvage' | 'isCopied'>
 
 /** Serves the disks of a backup for a VM, and returns the NBD socket. */
 export async function startExport(
   context: BackupContext,
   vmId: string,
-  { targetId, backupId, sinceId, bytesPerSecond, salvage }: Exported,
+  { targetId, backupId, sinceId, bytesPerSecond, salvage, isCopied }: Exported,
   { signal }: Pick<TaskContext, 'signal'>,
 ): Promise<string> {
   const repositories = context.repositories()
   const { repository } = await repositories.open(targetId)
-  const request = { id: PREFIX + vmId, backupId, sinceId, bytesPerSecond, salvage }
+  const request = { id: PREFIX + vmId, backupId, sinceId, bytesPerSecond, salvage, isCopied }
   return await repositories.engine.startExport(repository, request, { signal })
 }
 
@@ -65,7 +65,7 @@ export async function withExport<T>(
   // One that was left would serve another backup.
   await stopExport(context, vmId)
   try {
-    return await use(await startExport(context, vmId, backup, task))
+    return await use(await startExport(context, vmId, { ...backup, isCopied: true }, task))
   } catch (error) {
     const problems = await problemsOfExport(context, vmId, backup)
     throw error instanceof UnreadableDisk ? withReason(error, problems) : error
