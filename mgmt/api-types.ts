@@ -2423,6 +2423,10 @@ export type Host = {
       sockets: number
       cores: number
       threads: number
+      /** as the CPU reports it, such as 6 or 25 */
+      family?: number | undefined
+      /** width of physical addresses */
+      addressBits?: number | undefined
       /** highest CPU level (x86-64-vN) that its VMs can use */
       level?: number | undefined
       /** CPUs of each NUMA node, such as `0-15,32-47` */

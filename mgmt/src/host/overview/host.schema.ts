@@ -54,6 +54,8 @@ export const Host = z.strictObject({
       sockets: z.number().int(),
       cores: z.number().int(),
       threads: z.number().int(),
+      family: z.number().int().optional().meta({ description: 'as the CPU reports it, such as 6 or 25' }),
+      addressBits: z.number().int().optional().meta({ description: 'width of physical addresses' }),
       level: z.number().int().optional().meta({ description: 'highest CPU level (x86-64-vN) that its VMs can use' }),
       nodes: z.array(z.string()).optional().meta({ description: 'CPUs of each NUMA node, such as `0-15,32-47`' }),
     }),

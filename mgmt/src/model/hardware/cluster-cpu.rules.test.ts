@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest'
-import { clusterCpuOf, cpuBaselinesOf, explainCpuBaselines, whyCpuCannotContinue } from './cluster-cpu.rules.ts'
+import {
+  clusterCpuOf,
+  cpuBaselinesOf,
+  explainCpuBaselines,
+  isSameForGuests,
+  whyCpuCannotContinue,
+} from './cluster-cpu.rules.ts'
 
 const host = (name: string, vendor: string, model: string, features: string, missing: string[] = []) => ({
   name,
@@ -44,4 +50,19 @@ test('a running guest needs its manufacturer and its features', () => {
   expect(why(undefined)).toMatch(/: amx-tile, mds-no$/)
   // QEMU derives this one from the topology.
   expect(why(['aes', 'ht'])).toBeUndefined()
+})
+
+test('another part number is the same CPU for a guest, unless a trait differs or is unknown', () => {
+  const guestCpu = { vendor: 'Intel', model: 'SapphireRapids', features: ['avx2', 'amx-tile'], missing: [] }
+  const gold = { model: 'Xeon Gold 6530', family: 6, addressBits: 52, guestCpu }
+  const others = [
+    { guestCpu: { ...guestCpu, features: ['amx-tile', 'avx2'] } },
+    { guestCpu: { ...guestCpu, features: ['avx2', 'amx-tile', 'la57'] } },
+    { guestCpu: undefined },
+    { addressBits: 46 },
+    { family: 19 },
+  ]
+  const results = others.map(other => isSameForGuests(gold, { ...gold, model: 'Xeon w7-3465X', ...other }))
+  expect(results).toEqual([true, false, false, false, false])
+  expect(isSameForGuests({ model: 'a' }, { model: 'b' })).toBe(false)
 })

@@ -91,3 +91,17 @@ export function whyCpuCannotContinue(
   const more = missing.length > NAMED_FEATURES ? ` and ${missing.length - NAMED_FEATURES} more` : ''
   return `lacks CPU features that the running VM uses: ${missing.slice(0, NAMED_FEATURES).join(', ')}${more}`
 }
+
+interface Processor {
+  readonly model: string
+  readonly family?: number | undefined
+  readonly addressBits?: number | undefined
+  readonly guestCpu?: GuestCpu | undefined
+}
+
+/** Whether a guest with the CPU model *Host* finds the same CPU. Many part numbers differ only in cores and clock. */
+export function isSameForGuests(a: Processor, b: Processor): boolean {
+  const traitsOf = ({ family, addressBits, guestCpu }: Processor) =>
+    family && addressBits && guestCpu && [guestCpu.vendor, family, addressBits, guestCpu.features.toSorted()].join()
+  return a.model === b.model || (traitsOf(a) !== undefined && traitsOf(a) === traitsOf(b))
+}

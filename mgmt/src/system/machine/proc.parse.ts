@@ -87,6 +87,8 @@ export interface CpuInfo {
   sockets: number
   cores: number
   threads: number
+  family?: number
+  addressBits?: number
 }
 
 /** `/proc/cpuinfo`. Without a topology, every thread counts as a core of one socket. */
@@ -104,7 +106,14 @@ export function parseCpuinfo(text: string): CpuInfo {
     sockets.add(socket)
     cores.add(`${socket}/${field('core id') ?? `thread ${threads}`}`)
   }
-  return { model, sockets: Math.max(1, sockets.size), cores: Math.max(1, cores.size), threads: Math.max(1, threads) }
+  const [family, bits] = [/^cpu family\s*: (\d+)$/m.exec(text), /^address sizes\s*: (\d+) bits physical/m.exec(text)]
+  return {
+    model,
+    sockets: Math.max(1, sockets.size),
+    cores: Math.max(1, cores.size),
+    threads: Math.max(1, threads),
+    ...(family && bits && { family: Number(family[1]), addressBits: Number(bits[1]) }),
+  }
 }
 
 /** `/proc/cmdline`: only the installation medium adds this parameter (rootfs-overlay, limiquantix-live). */
