@@ -58,7 +58,7 @@ export const migrateArgs = (
   // Auto-converge: a guest that dirties its memory faster than it can be sent is throttled.
   '--auto-converge',
   ...(postCopy ? ['--postcopy'] : []),
-  // No `--parallel`, and so no zstd: with it, QEMU before 11.0 can abort when the connection breaks (ADR 39).
+  // No `--parallel`, and so no zstd: with it, QEMU before 11.0 can abort when a migration fails (ADR 39).
   ...(differences?.targets.length
     ? [
         differences.isShallow ? '--copy-storage-inc' : '--copy-storage-all',
