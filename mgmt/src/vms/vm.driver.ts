@@ -6,6 +6,7 @@ import type { DiskBus, NicModel } from '../model/vms/devices.schema.ts'
 import type { PowerState, VmAction, VmConfig } from '../model/vms/vm.schema.ts'
 import type { PortVlan } from '../network/vlan.rules.ts'
 import type { DiskFile } from '../storage/storage.port.ts'
+import type { NumaNode } from '../system/machine/numa.ts'
 import type { BackupDriver } from './backup/driver/backup.driver.ts'
 import type { Hardware } from './domain-xml/spec.ts'
 import type { Layout } from './layout/layout.schema.ts'
@@ -193,8 +194,9 @@ export interface Route {
 export interface Destination extends Route {
   /** The migration may switch to post-copy. The target has opened its tunnel. */
   postCopy?: boolean | undefined
-  /** The one that `expectVm` returned. */
+  /** These two are the result of `expectVm`. */
   name?: string | undefined
+  numaNodes?: readonly NumaNode[] | undefined
   /** By disk id: files of the same size on the target, to which the disks are copied. */
   copies: ReadonlyMap<string, DiskCopy>
   /** The images for its CD drives on the target; ejected ones stay ejected. */
@@ -247,7 +249,7 @@ export interface RunningMoves {
    * Prepares this hypervisor for an incoming live migration. Resolves with a name that is free here: a renamed VM may
    * still be running under the name in `spec`.
    */
-  expectVm(spec: VmSpec): Promise<string>
+  expectVm(spec: VmSpec): Promise<{ name: string; numaNodes?: NumaNode[] }>
   /** Opens the target's end of a `sendVm` connection. */
   openChannel(id: string, channel: MoveChannel, signal: AbortSignal): Promise<Duplex>
   /** Like `openChannel`, but the data bypasses the service: `stream` only negotiates that. */

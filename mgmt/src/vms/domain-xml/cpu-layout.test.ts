@@ -28,7 +28,7 @@ test('a running VM has balanced nodes and its pinning, and is the same hardware 
 })
 
 test('a VM without these settings starts with its definition, closed to KSM', () => {
-  const xml = buildDomain(testSpec({ sockets: 2 }))
+  const xml = buildDomain(testSpec({ sockets: 2 }, { nics: [] }))
   const closed = '  <memoryBacking>\n    <nosharepages/>\n  </memoryBacking>\n'
   expect(forOneRun(xml)).toBe(xml.replace('</domain>', `${closed}</domain>`))
 })

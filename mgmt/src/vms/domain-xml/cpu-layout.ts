@@ -38,7 +38,6 @@ export function addNumaNodes(root: El): void {
   for (const driver of diskQueueDrivers(root)) driver.attributes.queues ??= String(cpus)
 }
 
-/** Memory needs no binding: the kernel allocates it on the node of the CPU that first uses it. */
 export function pinCpus(root: El): void {
   const pins = pinsOf(optionsIn(root), maxCpusIn(root))
   if (pins.length === 0) return

@@ -12,7 +12,18 @@ export function withQueues(root: El, nic: El): El {
   return nic
 }
 
+/** QEMU's 256 packets overflow in a burst. Only for running VMs, because the guest sees it. Returns the adapter. */
+export function withReceiveRing(nic: El): El {
+  if (attribute(find(nic, 'model'), 'type') !== 'virtio') return nic
+  const driver = find(nic, 'driver') ?? el('driver')
+  driver.attributes.rx_queue_size ??= '1024'
+  put(nic, driver)
+  return nic
+}
+
+export const ourNics = (root: El): El[] =>
+  elements(find(root, 'devices'), 'interface').filter(nic => aliasOf(nic).startsWith(alias.nic('')))
+
 export function setNetworkQueues(root: El): void {
-  for (const nic of elements(find(root, 'devices'), 'interface'))
-    if (aliasOf(nic).startsWith(alias.nic(''))) withQueues(root, nic)
+  for (const nic of ourNics(root)) withQueues(root, nic)
 }

@@ -67,3 +67,8 @@ test('the threads that allocate huge pages follow the size of the VM', () => {
     find(parseXml(forOneRun(buildDomain(testSpec({ hugePages: true, memoryMiB })))), 'memoryBacking', 'allocation')
   expect([512, 8_192, 262_144].map(mib => threads(mib)?.attributes.threads)).toEqual(['1', '4', '16'])
 })
+
+test('a running VM has a larger receive ring than its definition', () => {
+  const xml = buildDomain(testSpec())
+  expect([xml, forOneRun(xml)].map(each => each.includes('rx_queue_size="1024"'))).toEqual([false, true])
+})

@@ -8,6 +8,7 @@ import { addEnlightenments } from './enlightenments.ts'
 import { useHugePages } from './huge-pages.ts'
 import { withMemoryHotplug } from './memory-hotplug.ts'
 import { setNesting } from './nesting.ts'
+import { ourNics, withReceiveRing } from './network-queues.ts'
 import { addParavirtualFeatures } from './paravirtual.ts'
 import { setPartition } from './partition.ts'
 import { keepPagesPrivate } from './private-pages.ts'
@@ -50,6 +51,7 @@ export const withPartition = (xml: string, partition: string | undefined): strin
 export const forOneRun = (xml: string, host: KvmHost = { hasNestedVtx: false }): string =>
   edited(withMemoryHotplug(xml) ?? xml, root => {
     for (const disk of ourDisks(root)) setDiscardGranularity(root, keepingClusters(disk))
+    ourNics(root).forEach(withReceiveRing)
     addNumaNodes(root)
     pinCpus(root)
     useHugePages(root)

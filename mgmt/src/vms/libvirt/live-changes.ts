@@ -8,7 +8,7 @@ import { cpuChanges } from '../domain-xml/cpu-layout.ts'
 import { nicElement } from '../domain-xml/devices.ts'
 import { limitOptions } from '../domain-xml/disk-limits.ts'
 import { memoryDeviceElement, memoryDevices } from '../domain-xml/memory-hotplug.ts'
-import { withQueues } from '../domain-xml/network-queues.ts'
+import { withQueues, withReceiveRing } from '../domain-xml/network-queues.ts'
 import { cpuTuning, usbElement } from '../domain-xml/options.ts'
 import { hardwareIn } from '../domain-xml/parse.ts'
 import { changedNic, tapOf } from '../domain-xml/patch.ts'
@@ -55,7 +55,7 @@ export async function adjustLive(virsh: Virsh, spec: VmSpec): Promise<unknown[]>
   const plugNic = async (nic: Nic) => {
     // Read again: an earlier change may have taken or freed a port.
     const devices = find(parseXml(await virsh.dumpXml(id, 'live')), 'devices')
-    await virsh.attachDevice(id, writeXml(inFreePort(devices, withQueues(live, nicElement(nic)))))
+    await virsh.attachDevice(id, writeXml(inFreePort(devices, withReceiveRing(withQueues(live, nicElement(nic))))))
   }
   const apply = async (change: LiveChange): Promise<void> => {
     switch (change.kind) {

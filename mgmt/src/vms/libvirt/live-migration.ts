@@ -27,6 +27,7 @@ import { isInPostCopy, isPausedByMigration, numberOf } from '../../system/libvir
 import { offerRelay } from '../../system/network/relay.ts'
 import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
 import { connectConsole } from '../console/socket.ts'
+import { hasHugePages, onHostNodes } from '../domain-xml/host-nodes.ts'
 import { clipboardAliasOf } from '../domain-xml/options.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
 import { withChains, withFiles, withMedia } from '../domain-xml/patch.ts'
@@ -36,6 +37,7 @@ import { targetsOf } from '../domain-xml/targets.ts'
 import { FIRST_PAUSE, longerPause } from '../migration/pause.rules.ts'
 import type { CopyState, Destination, MoveChannel, Route, RunningMoves, SendTask } from '../vm.driver.ts'
 import { copiedChain } from './disk-caches.ts'
+import { expectOnOwnNodes, releaseHugePages } from './host-nodes.ts'
 import { asApiError } from './messages.ts'
 import { type Channels, channelsTo, LIBVIRTD, serveSockets, socketsOf } from './migration-sockets.ts'
 import { tunnelFiles } from './tunnel/protocol.ts'
@@ -140,7 +142,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
   }
 
   /** Checks the disks, and returns what reads the definitions for the target host; undefined when they need no changes. */
-  const differencesOf = async (id: string, xml: string, { copies, media }: Pick<Destination, 'copies' | 'media'>) => {
+  const differencesOf = async (id: string, xml: string, { copies, media, numaNodes = [] }: Destination) => {
     const { disks, cdromPath, driversPath } = parseDomain(xml).hardware
     const names = targetsOf(xml)
     const moved = [...copies].map(([diskId, { topOf, layers, ...file }]) => {
@@ -161,7 +163,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
       media !== undefined &&
       ((cdromPath !== null && cdromPath !== media.cdromPath) ||
         (driversPath !== null && driversPath !== media.driversPath))
-    if (moved.length === 0 && !hasOtherMedia) return undefined
+    if (moved.length === 0 && !hasOtherMedia && !hasHugePages(xml)) return undefined
     const files = moved.map(({ disk }) => disk)
     const chains = await Promise.all(moved.map(({ original, disk, layers }) => copiedChain(original, disk, layers)))
     const changed = async (which: 'live' | 'inactive') => {
@@ -172,7 +174,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
     return async () => ({
       targets: moved.map(({ target }) => target),
       isShallow: [...copies.values()].every(({ topOf }) => topOf !== undefined),
-      liveXml: await changed('live'),
+      liveXml: onHostNodes(await changed('live'), numaNodes).xml,
       inactiveXml: await changed('inactive'),
     })
   }
@@ -269,7 +271,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
       await writeSetupCd(spec)
       await makeForQemu(files.moveSockets(spec.id))
       const isTaken = (await virsh.list()).some(({ id, name }) => name === spec.name && id !== spec.id)
-      return isTaken ? uniqueName(spec) : spec.name
+      return { name: isTaken ? uniqueName(spec) : spec.name, numaNodes: await expectOnOwnNodes(spec) }
     },
 
     openChannel: async (id, channel, signal) => await connectConsole(await socketFor(id, channel), signal),
@@ -277,6 +279,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
     isExpecting: async id => (await modifiedAt(files.moveSockets(id))) !== undefined,
 
     async endExpecting(id) {
+      await releaseHugePages(id)
       await tunnel.closeTunnel(id)
       await removeTree(files.moveSockets(id))
     },

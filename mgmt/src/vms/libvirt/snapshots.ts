@@ -17,6 +17,7 @@ import { type OpenDisk, openDisks } from '../domain-xml/targets.ts'
 import type { FirmwareFiles, VmDriver } from '../vm.driver.ts'
 import { followJob, POLL_MS } from './block-job.ts'
 import { chainOf, forgetCaches, withCaches } from './disk-caches.ts'
+import { onOwnNodes } from './host-nodes.ts'
 import { asApiError } from './messages.ts'
 
 /** The part of the driver that snapshots use. */
@@ -98,7 +99,8 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
         const current = withFilters(withFiles(withPartition(saved, hardware.partition), hardware.disks), hardware.nics)
         // The image that the guest had inserted may have been deleted since.
         const inserted = withMedia(current, hardware, { ejects: true })
-        await disks.restoreMemory(virsh, memoryPath, await withCaches(withoutStartTime(withKeptClusters(inserted))))
+        const running = await withCaches(withoutStartTime(withKeptClusters(inserted)))
+        await onOwnNodes(id, running, xml => disks.restoreMemory(virsh, memoryPath, xml))
         await keepVariables(id)
       } catch (error) {
         throw asApiError(error)

@@ -6,6 +6,7 @@ import { withoutChains, withVariables } from '../domain-xml/patch.ts'
 import { forOneRun, upToDate } from '../domain-xml/start.ts'
 import { awaitStart, startMsOf } from './deadlines.ts'
 import { withCaches } from './disk-caches.ts'
+import { onOwnNodes } from './host-nodes.ts'
 import { refuseNeededDevices } from './pci.ts'
 
 export const hostMemory = async () => ({ totalMiB: totalmem() / 1024 ** 2, availableMiB: freemem() / 1024 ** 2 })
@@ -24,8 +25,10 @@ export async function startDomain(
   const withNewVariables = withVariables(permanent)
   const running = extend(await withCaches(forOneRun(permanent, await readKvmHost())))
   const options = { newVariables: withNewVariables !== undefined, paused, timeoutMs: startMsOf(running) }
-  // Earlier versions could not change a definition that has the settings of the running VM.
-  const start = running === permanent || isSaved ? virsh.start(id, options) : virsh.startOnce(running, options)
-  await awaitStart(virsh, id, start, options.timeoutMs).catch(askForLockedImage)
+  await onOwnNodes(id, running, async placed => {
+    // Earlier versions could not change a definition that has the settings of the running VM.
+    const start = placed === permanent || isSaved ? virsh.start(id, options) : virsh.startOnce(placed, options)
+    await awaitStart(virsh, id, start, options.timeoutMs).catch(askForLockedImage)
+  })
   if (withNewVariables !== undefined) await virsh.define(withNewVariables)
 }

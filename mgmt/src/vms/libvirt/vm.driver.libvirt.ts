@@ -31,6 +31,7 @@ import { chainOf } from './disk-caches.ts'
 import { libvirtMoves } from './disk-migration.ts'
 import { domainReader, isActive } from './domain-reader.ts'
 import { inheritFirmware } from './former-firmware.ts'
+import { releaseHugePages } from './host-nodes.ts'
 import { adjustLive } from './live-changes.ts'
 import { runningMoves } from './live-migration.ts'
 import { changeMedia } from './media.ts'
@@ -128,6 +129,7 @@ class LibvirtDriver implements VmDriver {
     this.expectVm = running.expectVm
     this.openChannel = running.openChannel
     this.endExpecting = running.endExpecting
+    void releaseHugePages()
     const counters = qemuCounters()
     this.samples = libvirtSamples(virsh, () => {
       kills.sample()

@@ -118,6 +118,7 @@ export type TrackedCopy = z.infer<typeof TrackedCopy>
 export const PeerReply = z.object({
   error: ErrorBody.pick({ code: true, message: true }).optional(),
   media: TargetMedia.optional(),
+  numaNodes: z.array(z.object({ id: z.int(), cpus: z.string(), freeMiB: z.number() })).optional(),
   /** The session has relayed channels. */
   canRelay: z.boolean().optional(),
   outcome: z.enum(OUTCOMES).optional(),

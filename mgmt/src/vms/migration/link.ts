@@ -71,7 +71,12 @@ export async function openSession(
   const cancel = () => ending.abort(signal.reason)
   signal.addEventListener('abort', cancel, { once: true })
   const opening = request(bulk, targetId, pathOf(vmId, what), ending.signal)
-  const { stream, media, canRelay = false } = await opening.finally(() => signal.removeEventListener('abort', cancel))
+  const {
+    stream,
+    media,
+    numaNodes,
+    canRelay = false,
+  } = await opening.finally(() => signal.removeEventListener('abort', cancel))
   let refusal: ApiError | undefined
   readReply(stream).catch(error => {
     if (error instanceof ApiError) refusal = error
@@ -83,6 +88,7 @@ export async function openSession(
     stream,
     connect,
     media,
+    numaNodes,
     canRelay,
     ended: ending.signal,
     name: media?.name,

@@ -144,14 +144,14 @@ export function createLiveTarget(context: Context): LiveTarget {
     const volumeIds = remainingDisks(record.config).map(disk => disk.volumeId)
     for (const volumeId of volumeIds) await tools.storage.layers.connect(volumeId, session.signal)
     const spec = await tools.specOf(record)
-    const name = await driver.expectVm(spec)
+    const { name, numaNodes } = await driver.expectVm(spec)
     if (stream.destroyed) throw illegal('The source host has cancelled the migration.')
     watchSpace(volumeIds, session.signal).catch(error => {
       if (stream.destroyed) return
       replyError(stream, error)
       for (const each of session.streams) if (each !== stream) each.destroy()
     })
-    return { canRelay, media: { cdromPath: spec.cdromPath, driversPath: spec.driversPath ?? null, name } }
+    return { canRelay, numaNodes, media: { cdromPath: spec.cdromPath, driversPath: spec.driversPath ?? null, name } }
   }
 
   type Request = (vmId: string, from: string, stream: Duplex) => Promise<PeerResult | undefined>

@@ -170,7 +170,7 @@ export function simRunningMoves(machines: Machines): RunningMoves {
     reconnectClipboard: async () => false,
     async expectVm(spec) {
       expected.set(spec.id, spec)
-      return machines.freeName(spec)
+      return { name: machines.freeName(spec) }
     },
     async openChannel(id, channel) {
       const [here, there] = duplexPair()
