@@ -12,6 +12,7 @@ import { benchBackups } from './backups.ts'
 import { benchCeph } from './ceph.ts'
 import { benchCluster } from './cluster.ts'
 import { benchCommandLine } from './command-line.ts'
+import { benchDistantRestore } from './distant-restore.ts'
 import { benchFailover, benchFencing } from './failover.ts'
 import { type Figure, HEADER, row } from './goals.ts'
 import { benchIdleHost } from './idle-host.ts'
@@ -33,6 +34,7 @@ import { benchStartAtOnce } from './start-at-once.ts'
 import { benchStore } from './store.ts'
 import { benchSuccess } from './success.ts'
 import { benchTerraform } from './terraform.ts'
+import { benchThinDisks } from './thin-disks.ts'
 import { benchThreads } from './threads.ts'
 import { benchTwoHosts } from './two-hosts.ts'
 import { benchUi } from './ui.ts'
@@ -63,7 +65,9 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   operations: benchOperations,
   migrations: benchMigrations,
   writes: benchWrites,
+  'thin-disks': benchThinDisks,
   backups: benchBackups,
+  'distant-restore': benchDistantRestore,
   threads: benchThreads,
   replication: benchReplication,
   'replica-kills': benchReplicaKills,

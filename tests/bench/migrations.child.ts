@@ -15,9 +15,11 @@ import { until } from '../lib/wait.ts'
 import { HOST_NAME, StageContext } from '../system/context.ts'
 import { guestConsole } from '../system/guest-console.ts'
 import { BRAVO, BUSY_MS, soon } from '../system/three-hosts.ts'
+import { processesOf, QEMU } from './host-processes.ts'
 import type { Measured, Migration, Usage } from './migrations.ts'
 import { pauseSince, traceLibvirt } from './pause-profile.ts'
 import { sized } from './scale.ts'
+import { usageDuring } from './thread-usage.ts'
 
 /** Runs in a lab, and writes what it has measured to the file that its argument names. */
 
@@ -141,6 +143,27 @@ async function backAndForth(first: Side, second: Side, move: (from: Side, to: Si
   return all
 }
 
+/** CPU seconds of the busiest thread that carries data on either host. */
+async function busiestDuring(work: () => Promise<unknown>): Promise<number> {
+  const carriers = (host: string) => ['socat1', QEMU].flatMap(program => processesOf(`bench-${host}`, '*', program))
+  const { seconds } = await usageDuring(() => ({ source: carriers('alpha'), target: carriers('bravo') }), work)
+  // The guest's own CPU is emulated.
+  return Math.max(...[...seconds].filter(([thread]) => !thread.includes('CPU ')).map(([, each]) => each))
+}
+
+/** As much data through one TLS stream of socat. */
+async function sendStream(from: Side, { machine: to }: Side): Promise<void> {
+  const tls = (end: string) => `cert=/etc/pki/qemu/${end}-cert.pem,key=/etc/pki/qemu/${end}-key.pem,verify=0`
+  await run(to, 'nft flush ruleset')
+  await Promise.all([
+    run(to, `socat -u -b262144 OPENSSL-LISTEN:4433,${tls('server')} SYSTEM:'cat >/dev/null'`),
+    run(
+      from.machine,
+      `head -c ${DATA_MIB}M /dev/zero | socat -u -b262144 - OPENSSL:${to.address}:4433,${tls('client')},retry=50,interval=0.1`,
+    ),
+  ])
+}
+
 async function large(create: CreateVm, alpha: Side, bravo: Side): Promise<Measured['large']> {
   const vm = await create('large', LARGE_MIB)
   {
@@ -163,6 +186,8 @@ async function large(create: CreateVm, alpha: Side, bravo: Side): Promise<Measur
   await installQemuCertificates()
   await traceLibvirt(hosts.all)
   const ours = await backAndForth(alpha, bravo, (_, to) => migrate(vm, to))
+  await migrate(vm, alpha)
+  const busiest = await busiestDuring(() => migrate(vm, bravo))
   // They would react to a VM that changes its host behind their backs.
   for (const { machine } of [alpha, bravo]) await run(machine, 'systemctl stop limiquantixd')
   const bare = await backAndForth(bravo, alpha, async (from, { machine }) => {
@@ -172,7 +197,9 @@ async function large(create: CreateVm, alpha: Side, bravo: Side): Promise<Measur
     await run(from.machine, command)
     return Date.now() - began
   })
-  return { dataMiB: DATA_MIB, ours, bare }
+  await run(alpha.machine, `virsh destroy ${vm.id}`)
+  const stream = await busiestDuring(() => sendStream(alpha, bravo))
+  return { dataMiB: DATA_MIB, ours, bare, busiest, stream }
 }
 
 async function measure(): Promise<Measured> {

@@ -30,7 +30,8 @@ export interface Usage {
 
 export interface Measured {
   evacuation: { vms: number; memoryMiB: number; together: Usage; oneByOne: Usage }
-  large: { dataMiB: number; ours: Migration[]; bare: Migration[] }
+  /** `busiest` and `stream` are CPU seconds of the busiest thread: of one migration, and of one TLS stream. */
+  large: { dataMiB: number; ours: Migration[]; bare: Migration[]; busiest: number; stream: number }
 }
 
 /** Live migrations between two hosts in containers, whose guests are emulated. Needs root. */
@@ -61,7 +62,8 @@ const partsOf = (all: readonly Migration[]) =>
 const usage = ({ took, cpu, services }: Usage) =>
   `${seconds(took)} (${seconds(cpu)} of CPU time, ${seconds(services)} of it in the services)`
 
-export function migrationFigures({ evacuation, large: { dataMiB, ours, bare } }: Measured): Figure[] {
+export function migrationFigures({ evacuation, large }: Measured): Figure[] {
+  const { dataMiB, ours, bare, busiest, stream } = large
   const { vms, memoryMiB, together, oneByOne } = evacuation
   const [took, bareTook] = [median(ours, 'took'), median(bare, 'took')]
   const [paused, barePaused] = [median(ours, 'paused'), median(bare, 'paused')]
@@ -98,6 +100,17 @@ export function migrationFigures({ evacuation, large: { dataMiB, ours, bare } }:
       },
       paused - barePaused,
       { atMost: 50 },
+    ),
+    figure(
+      {
+        key: 'liveMigrationThread',
+        what: 'its busiest thread, over that of one TLS stream',
+        goal: '≤ 0.3 ×',
+        unit: '×',
+        note: `${busiest.toFixed(2)} against ${stream.toFixed(2)} s of CPU time, for ${dataMiB} MiB`,
+      },
+      busiest / stream,
+      { atMost: 0.3 },
     ),
   ]
 }

@@ -3,6 +3,7 @@ import { benchApi } from './api.ts'
 import { benchBackups } from './backups.ts'
 import { benchCluster } from './cluster.ts'
 import { benchCommandLine } from './command-line.ts'
+import { benchDistantRestore } from './distant-restore.ts'
 import { expectFigures } from './expect-figures.ts'
 import { benchFencing } from './failover.ts'
 import { benchNotifications } from './notifications.ts'
@@ -17,6 +18,7 @@ it.each([
   { name: 'notifications', part: benchNotifications, figures: 1 },
   { name: 'store', part: benchStore, figures: 6 },
   { name: 'backups', part: benchBackups, figures: 15 },
+  { name: 'distant-restore', part: benchDistantRestore, figures: 1 },
   { name: 'fencing', part: benchFencing, figures: 1 },
 ])('the part $name of the bench yields its figures', { timeout: 600_000 }, async ({ part, figures }) =>
   expectFigures(await part(), figures),

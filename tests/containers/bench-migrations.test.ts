@@ -7,5 +7,5 @@ import { migrationFigures, PROGRAM, RESULT } from '../bench/migrations.ts'
 
 it('the part migrations of the bench yields its figures', async ({ signal }) => {
   await promisify(execFile)(process.execPath, [PROGRAM, RESULT], { signal })
-  expectFigures(migrationFigures(readResult(RESULT)), 3)
+  expectFigures(migrationFigures(readResult(RESULT)), 4)
 }, 1_200_000)
