@@ -190,7 +190,7 @@ describe('commands', () => {
   it.each([
     ['vm strat shop', 2, 'Did you mean start?'],
     ['vm create x --disk lots', 2, 'not a size'],
-    ['vm create x --cpus 0', 2, 'cpus'],
+    ['vm create x --cpus 0', 2, 'CPUs'],
     ['vm delete shop', 2, 'created for it: shop? Add --yes'],
     ['vm disk remove shop .. --yes', 2, 'not a name'],
     ['host time set missing --time-zone UTC', 3, 'missing'],

@@ -65,7 +65,7 @@ describe('installing from the pages of a live system', () => {
       await page.getByRole('textbox', { name: 'Addresses' }).fill('192.0.2.10/24')
       await page.getByLabel('Gateway', { exact: true }).fill('198.51.100.1')
     })
-    await page.getByText('network.gateway', { exact: false }).first().waitFor()
+    await page.getByText('Check the gateway of the network', { exact: false }).first().waitFor()
     const install = page.getByRole('button', { name: 'Install…' })
     expect(await install.getAttribute('aria-disabled')).toBe('true')
     await page.getByRole('button', { name: 'Change settings' }).click()

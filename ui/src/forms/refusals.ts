@@ -42,12 +42,14 @@ function fieldFor(fields: readonly ShownField[], path: string, value: string | u
   return others.length === 0 ? field : undefined
 }
 
-/** The messages of a refusal by the id of their field, and what is left to say about the whole form. */
-export function placeRefusal(failure: ApiFailure, fields: readonly ShownField[]) {
+/** The messages of a refusal by the id of their field, and what is left to say about the whole form. `text` is what the form shows already. */
+export function placeRefusal(failure: ApiFailure, fields: readonly ShownField[], text = '') {
   const issues = issuesOf(failure)
   const marks: Record<string, string> = {}
   const unplaced = issues.filter(([path, message]) => {
-    const field = fields.find(({ error }) => error === message) ?? fieldFor(fields, path, valueAt(failure.sent, path))
+    const showing = fields.find(({ error }) => error === message)
+    if (showing === undefined && text.includes(message)) return true
+    const field = showing ?? fieldFor(fields, path, valueAt(failure.sent, path))
     if (field === undefined || (field.error !== undefined && field.error !== message)) return true
     marks[field.id] ??= message
     return false

@@ -1,6 +1,6 @@
 import { type RefObject, useLayoutEffect, useState } from 'react'
 import { ApiFailure } from '../api/errors.ts'
-import { refusedFields } from '../stores/refused-fields.ts'
+import { dismissRefusals, refusedFields } from '../stores/refused-fields.ts'
 import { placeRefusal, type ShownField } from './refusals.ts'
 
 function describe(element: HTMLElement): ShownField {
@@ -25,13 +25,14 @@ export function useFieldMarks(error: unknown, anchor: RefObject<HTMLElement | nu
     const scope = anchor.current?.closest('form, [role=dialog], [role=alertdialog]')
     if (!(error instanceof ApiFailure) || !scope) return
     const elements = [...scope.querySelectorAll<HTMLElement>('[data-field]')].filter(each => !each.closest('[hidden]'))
-    const { marks, rest } = placeRefusal(error, elements.map(describe))
+    const text = scope.textContent.replace(anchor.current?.textContent ?? '', '')
+    const { marks, rest } = placeRefusal(error, elements.map(describe), text)
     for (const element of elements)
       if (marks[element.dataset.field ?? '']) element.closest('details')?.setAttribute('open', '')
     refusedFields.set(all => ({ ...all, ...marks }))
     setPlaced({ error, rest })
     return () => {
-      refusedFields.set(all => Object.fromEntries(Object.entries(all).filter(([id]) => !(id in marks))))
+      dismissRefusals(Object.keys(marks))
       setPlaced(undefined)
     }
   }, [error, anchor])

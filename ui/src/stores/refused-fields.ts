@@ -10,3 +10,6 @@ export const useRefusal = (id: string): string | undefined =>
     () => refusedFields.get()[id],
     () => undefined,
   )
+
+export const dismissRefusals = (ids: readonly string[]): void =>
+  refusedFields.set(all => Object.fromEntries(Object.entries(all).filter(([id]) => !ids.includes(id))))

@@ -1,5 +1,5 @@
 import { createContext, type ReactNode, use, useId } from 'react'
-import { useRefusal } from '../stores/refused-fields.ts'
+import { dismissRefusals, useRefusal } from '../stores/refused-fields.ts'
 import { cx } from '../util/cx.ts'
 
 type FieldState = { id: string; describedBy: string | undefined; invalid: boolean; required: boolean }
@@ -43,6 +43,7 @@ export function Field({ label, hint, error: own, name, required = false, childre
     <FieldContext value={{ id, describedBy, invalid, required }}>
       <div
         data-field={id}
+        onChangeCapture={() => refusal && dismissRefusals([id])}
         data-name={name}
         data-has-error={own ? true : undefined}
         className={cx('flex min-w-0 flex-col gap-1', className)}

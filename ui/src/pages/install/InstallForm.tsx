@@ -107,7 +107,6 @@ export function InstallForm({
             {step === 'plan' && <FormError error={plan.error ?? install.error} />}
             {step === 'plan' && refused !== undefined && (
               <p>
-                {refused}: {errors[refused]}{' '}
                 <button type="button" className="link" onClick={() => setStep(stepOf(refused))}>
                   Change settings
                 </button>
