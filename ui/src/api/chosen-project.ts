@@ -1,10 +1,17 @@
 import type { Project } from '../../../mgmt/api-types.ts'
-import { projectIdOf } from '../../../mgmt/src/core/api/project-id.ts'
+import { DEFAULT_PROJECT_ID, projectIdOf } from '../../../mgmt/src/core/api/project-id.ts'
 import { isAvailableIn } from '../../../mgmt/src/model/projects/sharing.rules.ts'
 import { createStore } from '../stores/create-store.ts'
+import { queryClient } from './query-client.ts'
 
 /** The project in the top bar, if any. Lists show its resources, and forms create new ones in it. */
 export const projectStore = createStore<Project | null>(null)
+
+/** The project that the service gives a new resource: the chosen one, the user's only one, or the default project. */
+export function projectOfNew(): string {
+  const [only, another] = queryClient.getQueryData<Project[]>(['projects', 'list']) ?? []
+  return (projectStore.get() ?? (another ? undefined : only))?.id ?? DEFAULT_PROJECT_ID
+}
 
 const OWNED = ['/vms', '/folders', '/volumes', '/uploads', '/security-groups', '/deleted-items']
 const SHAREABLE = ['/networks', '/images']

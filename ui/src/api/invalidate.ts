@@ -63,6 +63,7 @@ export function createInvalidator(client: QueryClient) {
       ids.map(async id => [id, changed.get(id) === 'deleted' ? null : await current(kind, id)] as const),
     )
     client.setQueryData<Listed[]>([kind, 'list'], list => list && patchList(list, new Map(fetched)))
+    if (client.getQueryState([kind, 'list', 'all-projects'])) mark([kind, 'list', 'all-projects'])
     // The name of a host's NAT network depends on the whole list.
     if (fetched.some(([, item]) => kind === 'networks' && item !== null && hostOf(item as Network)))
       mark([kind, 'list'])

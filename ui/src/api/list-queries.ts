@@ -1,11 +1,11 @@
 import { type QueryClient, queryOptions, skipToken } from '@tanstack/react-query'
 import type { Session } from '../../../mgmt/api-types.ts'
 import { byName } from '../util/sort.ts'
-import { isListed } from './chosen-project.ts'
+import { isListed, projectStore } from './chosen-project.ts'
 import { type Page, readPages } from './client.ts'
 import type { ItemOf, PagedPath } from './operations.ts'
 import { read } from './query.ts'
-import { type HostBound, spansHosts, withHostNames } from './shown-names.ts'
+import { type HostBound, hasNamesakes, spansHosts, withHostNames, withProjectNames } from './shown-names.ts'
 
 /** Kinds of resources that are listed at `/<kind>`. */
 type Kind = {
@@ -32,19 +32,41 @@ export async function withShownNames<T>(client: QueryClient, kind: string, items
   return withHostNames(bound, cluster?.members ?? [])
 }
 
-/** A whole list. */
+type Listed = { id: string; name: string; projectId?: string }
+
+async function asShown<T extends Listed>(client: QueryClient, kind: Kind, listed: T[]): Promise<T[]> {
+  let items = await withShownNames(client, kind, listed)
+  if (kind === 'networks' && hasNamesakes(items))
+    items = withProjectNames(items, await client.ensureQueryData(list('projects')).catch(() => []))
+  return SORTED.has(kind) ? items.sort(byName) : items
+}
+
+/** A whole list, or its part in the project of the top bar. */
 export const list = <K extends Kind>(kind: K) =>
   queryOptions({
     queryKey: [kind, 'list'],
-    queryFn: async ({ signal, client }) => {
-      const all = await readPages<Item<K> & { id: string; name: string }>(`/${kind}`, { signal }, page =>
+    queryFn: async ({ signal, client }): Promise<Item<K>[]> => {
+      const all = await readPages<Item<K> & Listed>(`/${kind}`, { signal }, page =>
         client.setQueryData<Page<Item<K>>>([kind, 'first'], page),
       )
-      const items = await withShownNames(
+      return await asShown(
         client,
         kind,
         all.filter(item => isListed(kind, item)),
       )
-      return (SORTED.has(kind) ? items.sort(byName) : items) as Item<K>[]
     },
   })
+
+/** A whole list, whatever project is chosen. References are looked up here: they may lead to any project. */
+export const listOfAllProjects = <K extends Kind>(kind: K): ReturnType<typeof list<K>> =>
+  projectStore.get() === null
+    ? list(kind)
+    : queryOptions({
+        queryKey: [kind, 'list', 'all-projects'],
+        queryFn: async ({ signal, client }): Promise<Item<K>[]> =>
+          await asShown(
+            client,
+            kind,
+            await readPages<Item<K> & Listed>(`/${kind}`, { signal, query: { projectId: undefined } }),
+          ),
+      })

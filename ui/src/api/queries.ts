@@ -3,7 +3,7 @@ import type { Session, TaskStatus } from '../../../mgmt/api-types.ts'
 import type { LogFilter } from '../../../mgmt/src/host/logs/log.schema.ts'
 import { LIMITS } from '../../../mgmt/src/model/hardware/limits.rules.ts'
 import { api, setCsrfToken } from './client.ts'
-import { clusterQuery, firstPage, list } from './list-queries.ts'
+import { clusterQuery, firstPage, list, listOfAllProjects } from './list-queries.ts'
 import { isOpenChange } from './pending-change.ts'
 import { read, readAll, readItems, readTagged } from './query.ts'
 import { queryClient } from './query-client.ts'
@@ -82,6 +82,7 @@ export const queries = {
     }),
 
   vms: () => list('vms'),
+  allVms: () => listOfAllProjects('vms'),
   /** Without the list, which may be megabytes long. Events about single VMs of a long list do not refresh it. */
   vmCount: () =>
     queryOptions({ ...read(['vms', 'list', 'count'], '/vms', { query: { limit: 1 } }), refetchInterval: 60_000 }),
@@ -91,6 +92,7 @@ export const queries = {
   firstVms: () => firstPage('vms'),
   vm: (id: string) => readTagged(['vms', 'one', id], '/vms/{id}', { params: { id } }),
   folders: () => list('folders'),
+  allFolders: () => listOfAllProjects('folders'),
   /** Custom cloud-config, for users who may change it. */
   userData: (id: string) =>
     queryOptions({
@@ -122,6 +124,7 @@ export const queries = {
   images: () => list('images'),
   image: (id: string) => readTagged(['images', 'one', id], '/images/{id}', { params: { id } }),
   volumes: () => list('volumes'),
+  allVolumes: () => listOfAllProjects('volumes'),
   volume: (id: string) => readTagged(['volumes', 'one', id], '/volumes/{id}', { params: { id } }),
   pools: () => list('pools'),
   uploads: () => list('uploads'),
@@ -142,6 +145,7 @@ export const queries = {
   downloadSettings: () => readTagged(['settings', 'one', 'downloads'], '/settings/downloads'),
 
   networks: () => list('networks'),
+  allNetworks: () => listOfAllProjects('networks'),
   network: (id: string) => readTagged(['networks', 'one', id], '/networks/{id}', { params: { id } }),
   leases: (id: string) => readAll(['networks', 'one', id, 'leases'], '/networks/{id}/leases', { params: { id } }),
 

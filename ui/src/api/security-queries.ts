@@ -1,11 +1,13 @@
 import { queryOptions } from '@tanstack/react-query'
+import { list, listOfAllProjects } from './list-queries.ts'
 import { readAll, readItems, readTagged } from './query.ts'
 
 /** Traffic and the state of the switch change without an event. */
 const POLL_MS = 5000
 
 export const securityQueries = {
-  groups: () => readAll(['security-groups', 'list'], '/security-groups'),
+  groups: () => list('security-groups'),
+  allGroups: () => listOfAllProjects('security-groups'),
   group: (id: string) => readTagged(['security-groups', 'one', id], '/security-groups/{id}', { params: { id } }),
   adapters: (query: { vmId: string } | { securityGroupId: string }) =>
     queryOptions({

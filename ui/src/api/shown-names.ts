@@ -1,4 +1,5 @@
 import type { Network, Pool } from '../../../mgmt/api-types.ts'
+import { type InProject, projectIdOf } from '../../../mgmt/src/core/api/project-id.ts'
 
 /*
  * Each host has a default pool and a NAT network, which get a suffix when it joins a cluster. The lists of pools and
@@ -42,5 +43,22 @@ export function withHostNames<T extends HostBound>(
     const host = names.get(hostOf(item) ?? '')
     if (host === undefined) return item
     return { ...item, name: `${stemOf(item.name, host) ?? item.name} on ${host}`, apiName: item.name }
+  })
+}
+
+const keyOf = ({ name }: Named) => name.toLowerCase()
+
+export const hasNamesakes = (items: readonly Named[]): boolean => new Set(items.map(keyOf)).size < items.length
+
+/** Names are only unique in a project, so those that occur twice become "web (acme)". */
+export function withProjectNames<T extends Named & InProject>(
+  items: readonly T[],
+  projects: readonly { id: string; name: string }[],
+): T[] {
+  const namesakes = Map.groupBy(items, keyOf)
+  return items.map(item => {
+    const isAmbiguous = namesakes.get(keyOf(item))?.some(other => projectIdOf(other) !== projectIdOf(item))
+    const project = isAmbiguous && projects.find(({ id }) => id === projectIdOf(item))
+    return project ? { ...item, name: `${item.name} (${project.name})`, apiName: item.apiName ?? item.name } : item
   })
 }

@@ -5,7 +5,7 @@ import { queries } from './queries.ts'
 /** Gives pools or networks from another response than their list the names that the list has. */
 export function useShownNames(kind: 'pools' | 'networks') {
   const pools = useQuery({ ...queries.pools(), enabled: kind === 'pools' }).data
-  const networks = useQuery({ ...queries.networks(), enabled: kind === 'networks' }).data
+  const networks = useQuery({ ...queries.allNetworks(), enabled: kind === 'networks' }).data
   const listed: readonly { id: string; name: string }[] = { pools, networks }[kind] ?? []
   return <T extends { id: string; name: string }>(item: T): T => ({
     ...item,

@@ -1,3 +1,5 @@
+import { type InProject, projectIdOf } from '../../../mgmt/src/core/api/project-id.ts'
+import { projectOfNew } from '../api/chosen-project.ts'
 import { withApiName } from '../api/shown-names.ts'
 
 /** The same rule as the API's `Name`. */
@@ -12,9 +14,22 @@ export function nameProblem(name: string, used: ReadonlySet<string>, what: strin
   return undefined
 }
 
-/** Names in use, in lower case, without the edited resource. */
-export function takenNames(items: readonly { id: string; name: string }[] | undefined, except?: string): Set<string> {
-  return new Set(items?.filter(item => item.id !== except).map(item => withApiName(item).name.toLowerCase()))
+/**
+ * Names in use, in lower case, without the edited resource. Each project has its own names, so only those count that are
+ * in the project of that resource, or in the one that a new resource gets.
+ */
+export function takenNames(
+  items: readonly (InProject & { id: string; name: string })[] = [],
+  except?: string,
+): Set<string> {
+  const edited = items.find(({ id }) => id === except)
+  const isRival = (item: InProject) =>
+    edited
+      ? projectIdOf(item) === projectIdOf(edited)
+      : item.projectId === undefined || item.projectId === projectOfNew()
+  return new Set(
+    items.filter(item => item !== edited && isRival(item)).map(item => withApiName(item).name.toLowerCase()),
+  )
 }
 
 /** `base`, or the first free name of `base-2`, `base-3`, … within the maximum length. */

@@ -122,7 +122,7 @@ function MoveDisks(props: Props) {
 }
 
 function ChangeNetwork(props: Props) {
-  const networks = useQuery(queries.networks()).data
+  const networks = useQuery(queries.allNetworks()).data
   if (networks === undefined) return null
   const choices = networks
     .filter(({ config }) => config.type !== 'nat')
@@ -154,7 +154,7 @@ function DeleteSnapshots(props: Props) {
 }
 
 function EditHardware({ obstacles }: Props) {
-  const vms = useQuery({ ...queries.vms(), enabled: obstacles.length > 1 }).data
+  const vms = useQuery({ ...queries.allVms(), enabled: obstacles.length > 1 }).data
   const links = obstacles.map(({ vmId = '' }) => {
     const name = obstacles.length > 1 ? vms?.find(({ id }) => id === vmId)?.name : undefined
     return { href: paths.vm(vmId, 'hardware'), label: name ? `Edit hardware of ${name}` : 'Edit hardware' }

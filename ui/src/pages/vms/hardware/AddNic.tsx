@@ -1,21 +1,20 @@
-import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { isUnicast, parseMac } from '../../../../../mgmt/src/core/lib/mac.ts'
 import { fieldErrors } from '../../../api/errors.ts'
-import { queries } from '../../../api/queries.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { firstNetwork } from '../../networks/first-network.ts'
+import { useNetworksFor } from '../../networks/useNetworksFor.ts'
 import { type NicRequest, type VmNic, vmApi } from '../vm-api.ts'
 import { MODEL_OPTIONS } from './device-options.ts'
 
 /** Adds a network adapter to a VM. */
 export function AddNic({ vm, onClose }: { vm: Vm; onClose: () => void }) {
-  const networks = useQuery(queries.networks()).data ?? []
+  const networks = useNetworksFor(vm)
   const [chosen, setNetworkId] = useState('')
   const [model, setModel] = useState<VmNic['model']>('virtio')
   const [mac, setMac] = useState('')

@@ -1,16 +1,15 @@
-import { useQuery } from '@tanstack/react-query'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
-import { queries } from '../../../api/queries.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useForm } from '../../../forms/useForm.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Select } from '../../../ui/Select.tsx'
+import { useNetworksFor } from '../../networks/useNetworksFor.ts'
 import { type VmNic, vmApi } from '../vm-api.ts'
 import { MODEL_OPTIONS } from './device-options.ts'
 
 /** Connects an adapter to another network, even while the VM is running. */
 export function EditNic({ vm, nic, onClose }: { vm: Vm; nic: VmNic; onClose: () => void }) {
-  const networks = useQuery(queries.networks()).data ?? []
+  const networks = useNetworksFor(vm)
   const form = useForm({
     resource: nic,
     read: () => vmApi.readNic(vm, nic),

@@ -31,7 +31,7 @@ export function NetworkCard({ vm }: { vm: Vm }) {
   const [adding, setAdding] = useState(false)
   const [edited, setEdited] = useState<VmNic | null>(null)
   const denied = useDenied('vms:write')
-  const networks = useQuery(queries.networks()).data
+  const networks = useQuery(queries.allNetworks()).data
   const addresses = useAddresses(vm)
   const networkName = (nic: VmNic) => networks?.find(network => network.id === nic.networkId)?.name ?? 'Unknown network'
   const remove = useAction({
