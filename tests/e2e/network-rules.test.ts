@@ -62,6 +62,22 @@ describe('the forms for a network that comes from NSX', () => {
     await row(/^shop .* with session affinity/)
   })
 
+  it('move a router to another subnet together with its entries', async () => {
+    await click('Edit')
+    await fill({
+      'External address': '192.0.2.10/24',
+      Gateway: '192.0.2.1',
+      'New address of the load balancer shop': '192.0.3.11',
+    })
+    await click('Save')
+    await dialog().getByRole('alert').filter({ hasText: '192.0.3.11 is not a host address' }).waitFor()
+    await at.visitor.screenshot('e2e rules refused address')
+    expect(await at.visitor.findingsInBothThemes()).toEqual([])
+    await fill({ 'New address of the load balancer shop': '192.0.2.11' })
+    await submit('Save', 'moved')
+    await row(/^shop TCP 192.0.2.11:80/)
+  })
+
   it('create a mandatory group with a deny rule', async () => {
     await at.visitor.page.goto('/security-groups')
     await click('Create mandatory group')

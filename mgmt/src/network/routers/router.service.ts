@@ -11,6 +11,7 @@ import { networkRecords } from '../network.store.ts'
 import { tunnelKeyOf } from '../overlay/overlay.rules.ts'
 import { overlayStore } from '../overlay/overlay.store.ts'
 import { TIMES } from './gateway/election.rules.ts'
+import { balancersBehind } from './moving.rules.ts'
 import { routerKind } from './router.kind.ts'
 import type { Router, RouterConfig } from './router.schema.ts'
 import { externalAddressOf } from './routing.plan.ts'
@@ -83,13 +84,11 @@ export function createRouterService(
   })
   return {
     ...routers,
-    /** Load balancers on the external address follow it, as port forwards do, unless the request lists them. */
-    update(before, body, by) {
-      const [from, to] = [before.config.uplink, body.uplink].map(uplink => uplink && externalAddressOf(uplink))
-      const followed = before.config.loadBalancers.map(each =>
-        to && each.address === from ? { ...each, address: to } : each,
-      )
-      return routers.update(before, { ...body, loadBalancers: body.loadBalancers ?? followed }, by)
-    },
+    update: (before, { loadBalancers, ...body }, by) =>
+      routers.update(
+        before,
+        { ...body, loadBalancers: loadBalancers ?? balancersBehind(body.uplink, before.config) },
+        by,
+      ),
   } satisfies typeof routers
 }

@@ -10,7 +10,7 @@ import { virtualAddressIn } from '../overlay/virtual/virtual.rules.ts'
 import { TRANSIT } from './devices.rules.ts'
 import type { PortForward, RouterConfig } from './router.schema.ts'
 import { endpointsOf, externalAddressOf, ownerOf, type RouterRecord } from './routing.plan.ts'
-import { isRange, lastPortOf, type PortRange, sharePorts } from './translations/ranges.rules.ts'
+import { isRange, lastPortOf, rangeText, sharePorts } from './translations/ranges.rules.ts'
 
 /** What a router must not be. Each error names its field, as those of a schema do. Pure. */
 
@@ -106,23 +106,24 @@ function ownersOf({ uplink, routes }: RouterConfig, { routers, overlays, adapter
 function checkAddresses(config: RouterConfig, inventory: Inventory, inside: readonly OverlayNetwork[]): void {
   const { uplink, floatingIps, portForwards, loadBalancers } = config
   const owners = ownersOf(config, inventory)
-  const requireFree = (path: string, address: string, subnets: readonly string[]) => {
+  const requireFree = (path: string, address: string, subnets: readonly string[], what: string) => {
     if (!subnets.some(subnet => isHostIn(subnet, address)))
-      throw invalid(path, `${address} is not a host address in ${subnets.join(' or ')}.`)
+      throw invalid(path, `${what} ${address} is not a host address in ${subnets.join(' or ')}. Give it another.`)
     const owner = owners.get(address) ?? [...owners].find(([subnet]) => isInCidr(address, subnet))?.[1]
     if (owner) throw inUse(path, `The address ${address} belongs to ${owner}. Choose another.`)
   }
   if (uplink === null && floatingIps.length + portForwards.length > 0)
     throw invalid('uplink', 'Floating IP addresses and port forwards need an uplink.')
   const outside = uplink ? [subnetOf(uplink.address)] : []
-  if (uplink) requireFree('uplink.address', externalAddressOf(uplink), outside)
+  if (uplink) requireFree('uplink.address', externalAddressOf(uplink), outside, 'The external address')
   // Load balancers may share an address with each other and with the router.
-  for (const [index, { address }] of loadBalancers.entries())
-    requireFree(`loadBalancers.${index}.address`, address, [...outside, ...inside.map(each => each.config.subnet)])
+  const connected = [...outside, ...inside.map(each => each.config.subnet)]
+  for (const [index, { name, address }] of loadBalancers.entries())
+    requireFree(`loadBalancers.${index}.address`, address, connected, `For the load balancer "${name}",`)
   if (uplink) owners.set(externalAddressOf(uplink), 'the router itself')
   for (const [index, { address }] of floatingIps.entries()) {
     const path = `floatingIps.${index}.address`
-    requireFree(path, address, outside)
+    requireFree(path, address, outside, 'The floating IP')
     const balancer = loadBalancers.find(each => each.address === address)
     if (balancer)
       throw inUse(path, `A floating IP and the load balancer "${balancer.name}" cannot share the address ${address}.`)
@@ -158,25 +159,38 @@ function checkRange(path: string, forward: PortForward): void {
     throw invalid(`${path}.targetPort`, 'A range leads to the same ports of the VM. Leave the target port empty.')
 }
 
-function checkServices({ uplink, portForwards, loadBalancers }: RouterConfig): void {
-  const used: (PortRange & { address: string; protocol: string })[] = []
-  const claim = (path: string, address: string, wanted: PortRange & { protocol: string }) => {
-    const other = used.find(
-      each => each.address === address && each.protocol === wanted.protocol && sharePorts(each, wanted),
+/** Of two entries with the same port, the one that has changed since `before` is refused. */
+function checkPorts({ uplink, portForwards, loadBalancers }: RouterConfig, before: RouterConfig | undefined): void {
+  const address = uplink ? externalAddressOf(uplink) : ''
+  const services = [
+    ...portForwards.map((each, index) => ({ ...each, address, path: `portForwards.${index}`, what: 'a port forward' })),
+    ...loadBalancers.map((each, index) => ({
+      ...each,
+      path: `loadBalancers.${index}`,
+      what: `the load balancer "${each.name}"`,
+    })),
+  ]
+  const former = [...(before?.portForwards ?? []), ...(before?.loadBalancers ?? [])]
+  const isKept = (wanted: (typeof services)[number]) =>
+    former.some(
+      each => each.id === wanted.id && each.protocol === wanted.protocol && rangeText(each) === rangeText(wanted),
     )
-    if (other) {
-      const service = `${wanted.protocol.toUpperCase()} port ${Math.max(other.port, wanted.port)} of ${address}`
-      throw inUse(path, `${service} already has a port forward or a load balancer.`)
-    }
-    used.push({ ...wanted, address })
+  const { kept = [], changed = [] } = Object.groupBy(services, each => (isKept(each) ? 'kept' : 'changed'))
+  const inOrder = [...kept, ...changed]
+  for (const [index, wanted] of inOrder.entries()) {
+    const other = inOrder
+      .slice(0, index)
+      .find(each => each.address === wanted.address && each.protocol === wanted.protocol && sharePorts(each, wanted))
+    if (other === undefined) continue
+    const service = `${wanted.protocol.toUpperCase()} port ${Math.max(other.port, wanted.port)} of ${wanted.address}`
+    throw inUse(`${wanted.path}.port`, `${service} already has ${other.what}.`)
   }
-  for (const [index, forward] of portForwards.entries()) {
-    checkRange(`portForwards.${index}`, forward)
-    if (uplink) claim(`portForwards.${index}.port`, externalAddressOf(uplink), forward)
-  }
+}
+
+function checkServices({ portForwards, loadBalancers }: RouterConfig): void {
+  for (const [index, forward] of portForwards.entries()) checkRange(`portForwards.${index}`, forward)
   for (const [index, balancer] of loadBalancers.entries()) {
-    const [path, { name, address, protocol, check, tags }] = [`loadBalancers.${index}`, balancer]
-    claim(`${path}.port`, address, balancer)
+    const [path, { name, protocol, check, tags }] = [`loadBalancers.${index}`, balancer]
     if (loadBalancers.slice(0, index).some(other => other.name.toLowerCase() === name.toLowerCase()))
       throw inUse(`${path}.name`, `There is already a load balancer named "${name}". Choose another name.`)
     if (tags.length === 0) throw invalid(`${path}.tags`, 'Enter a tag that its backends have.')
@@ -206,7 +220,7 @@ function checkTargetAddresses(
     if (target === undefined) continue
     const path = `floatingIps.${index}.targetAddress`
     const hasTarget = ({ targetAddress }: (typeof floatingIps)[number]) => targetAddress === target
-    if (vmId !== null) throw invalid(path, 'Set either vmId or targetAddress, not both.')
+    if (vmId !== null) throw invalid(path, 'Specify either a VM or a virtual address, not both.')
     if (floatingIps.slice(0, index).some(hasTarget)) throw inUse(path, `${target} already has a floating IP address.`)
     if (before?.floatingIps.some(hasTarget) || virtualAddressIn(inside, target)) continue
     const owner = ownerOf(endpoints, target)
@@ -257,6 +271,7 @@ export function checkRouter(config: RouterConfig, before: RouterConfig | undefin
   checkAddresses(config, inventory, inside)
   checkIpv6(config, inventory, inside)
   checkServices(config)
+  checkPorts(config, before)
   checkTargets(config, before, inside)
   checkTargetAddresses(config, before, inside)
   const { preferredHostId: hostId } = config

@@ -66,8 +66,6 @@ function LoadBalancerDialog(props: EntryProps<'loadBalancers'>) {
   const count = useRoutedVms(router).filter(vm =>
     isBackend({ ...inProjectOf({ projectId }), tags }, candidateOf(vm)),
   ).length
-  // With a project in the top bar, the VMs of the others are not loaded.
-  const isCounted = tags.length > 0 && (currentId ?? projectId) === projectId
   const subnet = uplinkSubnet(router)
   return (
     <FormDialog
@@ -94,7 +92,7 @@ function LoadBalancerDialog(props: EntryProps<'loadBalancers'>) {
       <Field
         label="Backend tags"
         required
-        hint={`VMs in the router's networks with any of these tags${isCounted ? `: currently ${count}` : ''}.`}
+        hint={`VMs in the router's networks with any of these tags${tags.length > 0 ? `: currently ${count}` : ''}.`}
         error={errorOf('tags')}
       >
         <TagInput value={tags} onChange={next => form.change({ tags: [...next] })} />

@@ -12,7 +12,10 @@ import { externalAddress, serviceText } from './router-view.ts'
 function PortForwardDialog(props: EntryProps<'portForwards'>) {
   const { router } = props
   const { form, dialog, errorOf } = useEntryForm('portForwards', props, {
-    toDraft: entry => ({ ports: portsDraft(entry), vmId: entry?.vmId ?? null }),
+    toDraft: entry => ({
+      ports: portsDraft(entry),
+      vmId: entry && !router.state.deletedVmIds?.includes(entry.vmId) ? entry.vmId : null,
+    }),
     toEntry: ({ ports, vmId }) => ({ ...forwardedPortsOf(ports), vmId: vmId ?? '' }),
   })
   const { ports, vmId } = form.draft

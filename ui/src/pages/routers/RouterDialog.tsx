@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
-import type { Router } from '../../../../mgmt/api-types.ts'
+import type { Network, Router } from '../../../../mgmt/api-types.ts'
 import { ETHERNET_MTU, gatewayMtu } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
+import { balancersBehind, strandedEntries } from '../../../../mgmt/src/network/routers/moving.rules.ts'
 import type { Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import { routerQueries } from '../../api/router-queries.ts'
@@ -25,9 +26,36 @@ const draftOf = (router: Router | undefined) => ({
   networkIds: router?.config.networkIds ?? [],
   uplink: router?.config.uplink ?? { networkId: NONE, address: '', gateway: '' },
   hostId: router?.config.preferredHostId ?? NONE,
+  /** By the id of an entry. */
+  newAddresses: {} as Record<string, string>,
 })
+type Draft = ReturnType<typeof draftOf>
 
-function bodyOf({ name, uplink, hostId, ...rest }: ReturnType<typeof draftOf>) {
+function strandedBy({ uplink, networkIds }: Draft, { config }: Router, networks: readonly Network[]) {
+  const subnets = networks.flatMap(each =>
+    networkIds.includes(each.id) && each.config.type === 'overlay' ? each.config.subnet : [],
+  )
+  return networks.length === 0 ? [] : strandedEntries(config, uplink.networkId === NONE ? null : uplink, subnets)
+}
+
+/** The lists of a router with the new addresses, which have to change together with its subnets. */
+function movedEntries(draft: Draft, router: Router, networks: readonly Network[]) {
+  const moved = new Map(strandedBy(draft, router, networks).map(({ id }) => [id, draft.newAddresses[id] ?? '']))
+  const { floatingIps, routes } = router.config
+  const readdress = <T extends { id: string; address: string }>(each: T) => ({
+    ...each,
+    address: moved.get(each.id) ?? each.address,
+  })
+  return (
+    moved.size > 0 && {
+      floatingIps: floatingIps.map(readdress),
+      loadBalancers: balancersBehind(bodyOf(draft).uplink, router.config).map(readdress),
+      routes: routes.map(each => ({ ...each, nextHop: moved.get(each.id) ?? each.nextHop })),
+    }
+  )
+}
+
+function bodyOf({ name, uplink, hostId, newAddresses: _, ...rest }: Draft) {
   const hasUplink = uplink.networkId !== NONE
   return {
     name: name.trim(),
@@ -39,7 +67,7 @@ function bodyOf({ name, uplink, hostId, ...rest }: ReturnType<typeof draftOf>) {
 
 /** Creates a router, or changes its networks and its uplink. */
 export function RouterDialog({ existing, onClose }: { existing?: Tagged<Router>; onClose: () => void }) {
-  const networks = useQuery(queries.networks()).data?.toSorted(byName) ?? []
+  const networks = useQuery(queries.allNetworks()).data?.toSorted(byName) ?? []
   const hosts = (useQuery(queries.hosts()).data ?? []).filter(({ state }) => state.role !== 'witness').sort(byName)
   const others = (useQuery(routerQueries.all()).data ?? []).filter(({ id }) => id !== existing?.id)
   const go = useNavigateTo()
@@ -48,12 +76,13 @@ export function RouterDialog({ existing, onClose }: { existing?: Tagged<Router>;
     read: routerApi.read,
     toDraft: draftOf,
     create: draft => routerApi.create(bodyOf(draft)),
-    save: (draft, { current, ifMatch }) => routerApi.update(current, bodyOf(draft), ifMatch),
+    save: (draft, { current, ifMatch }) =>
+      routerApi.update(current, { ...bodyOf(draft), ...movedEntries(draft, current, networks) }, ifMatch),
     done: router => `${router.name} ${existing ? 'saved' : 'created'}`,
     refresh: [['routers']],
     onSuccess: router => (existing ? onClose() : go(paths.router(router.id))),
   })
-  const { name, networkIds, uplink } = form.draft
+  const { name, networkIds, uplink, newAddresses } = form.draft
 
   const taken = others.flatMap(({ config }) => config.networkIds)
   const overlays = networks.filter(({ id, config }) => config.type === 'overlay' && !taken.includes(id))
@@ -115,6 +144,21 @@ export function RouterDialog({ existing, onClose }: { existing?: Tagged<Router>;
         />
       </Field>
       {hasUplink && <UplinkAddresses uplink={uplink} errors={errors} onChange={uplink => form.change({ uplink })} />}
+      {(existing ? strandedBy(form.draft, existing, networks) : []).map(({ id, path, what }) => (
+        <Field
+          key={id}
+          required
+          label={`New address of ${what}`}
+          hint="Its current one would be outside the subnets of the router."
+          name={path}
+        >
+          <Input
+            mono
+            value={newAddresses[id] ?? ''}
+            onChange={({ target }) => form.change({ newAddresses: { ...newAddresses, [id]: target.value } })}
+          />
+        </Field>
+      ))}
       {hasUplink && hosts.length > 1 && (
         <Field label="Preferred host" hint="Carries the uplink whenever it can." error={errors.preferredHostId}>
           <Select

@@ -92,7 +92,7 @@ describe('the API of VPNs', () => {
 
   it.each([
     ['vpns/office', { subnet: '10.90.0.0/16' }, 'overlaps with 10.90.1.0/24 of the network "front"'],
-    ['vpns/office', { subnet: '10.251.0.0/24' }, '"bo" needs an address in 10.251.0.0/24'],
+    ['vpns/office', { subnet: '10.251.0.0/24' }, 'until their configuration has their new address: "bo" (10.251.0.'],
     ['vpns/office', { subnet: '10.251.0.0/30', peers: [ana, branch] }, 'no free address'],
     ['vpns/office', { publicAddress: 'vpn.example.com\nMTU = 1' }, 'enter a host name'],
     ['vpns/office', { peers: [{ ...ana, publicKey: 'short=' }] }, 'WireGuard public key'],
@@ -106,6 +106,15 @@ describe('the API of VPNs', () => {
     ['routers/edge', { routes: [{ destination: '192.168.0.0/16', nextHop: '10.90.1.2' }] }, 'the VPN site "branch"'],
   ])('refuses for %s %j', async (path, change, reason) => {
     expect((await send('PATCH', path, change)).message).toContain(reason)
+  })
+
+  it('takes its peers along to another subnet, once that loss is accepted', async () => {
+    const addresses = ({ config }: { config: { peers: { address: string }[] } }) =>
+      config.peers.map(each => each.address)
+    const before = addresses(await send('GET', 'vpns/office'))
+    const move = async (subnet: string) => addresses(await send('PATCH', 'vpns/office?acceptLoss=uptime', { subnet }))
+    expect(await move('10.251.0.0/24')).toEqual(before.map(each => each.replace('10.250.', '10.251.')))
+    expect(await move('10.250.0.0/24')).toEqual(before)
   })
 
   it('is the only one of its router, and keeps that from being deleted', async () => {

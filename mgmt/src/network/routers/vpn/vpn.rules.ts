@@ -1,4 +1,12 @@
-import { isAddress, isInCidr, isPrivate, PRIVATE, parseSubnet } from '../../../core/lib/ip.ts'
+import {
+  formatAddress,
+  isAddress,
+  isInCidr,
+  isPrivate,
+  PRIVATE,
+  parseAddress,
+  parseSubnet,
+} from '../../../core/lib/ip.ts'
 import { gatewayOf } from '../../nat.rules.ts'
 import { addressAt, freeNumber, numberAt } from '../../overlay/overlay.rules.ts'
 import type { RouterConfig } from '../router.schema.ts'
@@ -51,6 +59,14 @@ export function withAddresses(
   }
   return peers.map((peer, index) => ({ ...peer, address: known[index] ?? next() }))
 }
+
+/** The peers for another subnet. Each keeps its place in the subnet, or gets a new address if that is too small. */
+export const movedPeers = ({ subnet: former, peers }: StoredVpn['config'], subnet: string): VpnCreate['peers'] =>
+  peers.map(({ address, ...peer }) => {
+    if (isHostIn(subnet, address)) return { ...peer, address }
+    const moved = formatAddress(parseSubnet(subnet).first + parseAddress(address) - parseSubnet(former).first)
+    return isHostIn(subnet, moved) && !peers.some(each => each.address === moved) ? { ...peer, address: moved } : peer
+  })
 
 /** Throws `invalid_request` or `in_use`. */
 export function checkVpn({ subnet, peers, keys }: StoredVpn['config']): void {

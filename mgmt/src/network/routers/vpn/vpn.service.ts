@@ -2,6 +2,9 @@ import type { Core } from '../../../core/api/ports.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import { createResourceService, type ResourceService } from '../../../core/kinds/resource.service.ts'
+import { nameSome } from '../../../core/lib/name-some.ts'
+import { checkLoss } from '../../../core/loss/check-loss.ts'
+import type { Loss } from '../../../core/loss/loss.schema.ts'
 import { overlayStore } from '../../overlay/overlay.store.ts'
 import { policyStore } from '../../security/policy.store.ts'
 import { routerKind } from '../router.kind.ts'
@@ -12,8 +15,19 @@ import type { VpnCreate } from './request.schema.ts'
 import { viewOf } from './state.rules.ts'
 import type { VpnDriver } from './vpn.driver.ts'
 import { type StoredVpn, vpnKind, vpnReportRecord } from './vpn.kind.ts'
-import { checkVpn, checkVpnOnRouter, withAddresses } from './vpn.rules.ts'
+import { checkVpn, checkVpnOnRouter, movedPeers, withAddresses } from './vpn.rules.ts'
 import type { Vpn } from './vpn.schema.ts'
+
+/** A peer has its address in its own configuration, so it cannot follow the VPN to another subnet. */
+function lostPeers({ config: before }: StoredVpn, { id, name, config }: StoredVpn): Loss[] {
+  const moved = config.peers.filter(peer =>
+    before.peers.some(each => each.id === peer.id && each.address !== peer.address),
+  )
+  if (before.subnet === config.subnet || moved.length === 0) return []
+  const names = nameSome(moved.map(peer => `"${peer.name}" (${peer.address})`))
+  const message = `Peers of the VPN "${name}" could not connect until their configuration has their new address: ${names}.`
+  return [{ kind: 'uptime', resource: { kind: vpnKind.name, id, name }, message }]
+}
 
 /** The records of VPNs. The active host of each router applies them. */
 export function createVpnService(
@@ -22,7 +36,7 @@ export function createVpnService(
   driver: Pick<VpnDriver, 'newKeys'>,
 ): ResourceService<StoredVpn['config'], StoredVpn, Vpn, VpnCreate> {
   const service = createResourceService(core, vpnKind, {
-    async check(next) {
+    async check(next, before) {
       const { routerId } = next.config
       const router = await readKind(core.store, routerKind).get(routerId)
       if (router === undefined) throw invalid('routerId', `There is no router with the id ${routerId}.`)
@@ -31,6 +45,7 @@ export function createVpnService(
       if (rival) throw inUse('routerId', `"${router.name}" already has the VPN "${rival.name}". Add peers to that one.`)
       checkVpnOnRouter(next, router.config, await overlayStore(core.store).overlays())
       checkVpn(next.config)
+      if (before) checkLoss({ losses: lostPeers(before, next) })
       return others
     },
 
@@ -50,7 +65,7 @@ export function createVpnService(
       return service.create({ ...body, peers: withAddresses(body.subnet, body.peers), keys })
     },
     async update(before, body) {
-      const { subnet = before.config.subnet, peers = before.config.peers } = body
+      const { subnet = before.config.subnet, peers = movedPeers(before.config, subnet) } = body
       // A new peer must not inherit the rules that were written for a deleted one.
       const named = await policyStore(core.store).namedAddresses()
       const keys = withPresharedKeys(before.config, peers)

@@ -6,7 +6,7 @@ import { useForm } from '../../../forms/useForm.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { generateKeys } from './keys.ts'
+import { generateKeys, generatePresharedKey } from './keys.ts'
 import type { Profile } from './ProfileDialog.tsx'
 import { vpnApi } from './vpn-api.ts'
 
@@ -33,7 +33,9 @@ export function PeerDialog({ vpn, peer, isSite, onNewKey, onClose }: Props) {
       const { peers } = current.config
       const before = peer && entryIn(peers, peer)
       const keys = draft.publicKey.trim() === '' ? await generateKeys() : undefined
-      const presharedKey = draft.usesPresharedKey ? draft.presharedKey.trim() || undefined : null
+      // The stored one cannot be read, and a new configuration has to be complete.
+      const entered = draft.presharedKey.trim() || (keys && generatePresharedKey())
+      const presharedKey = draft.usesPresharedKey ? entered : null
       const next = {
         ...before,
         ...(presharedKey !== undefined && { presharedKey }),
@@ -57,7 +59,11 @@ export function PeerDialog({ vpn, peer, isSite, onNewKey, onClose }: Props) {
   const errorOf = (field: string) =>
     Object.entries(form.errors).find(([path]) => path.startsWith(`peers.${others.length}.${field}`))?.[1]
   const lacksSubnets = isSite && subnetsIn(subnets).length === 0 ? 'Enter the subnets of the site' : null
-  const lacksKey = usesPresharedKey && !hadPresharedKey && presharedKey.trim() === '' ? 'Enter the preshared key' : null
+  const isGenerated = publicKey.trim() === ''
+  const lacksKey =
+    usesPresharedKey && !hadPresharedKey && !isGenerated && presharedKey.trim() === ''
+      ? 'Enter the preshared key'
+      : null
   return (
     <FormDialog
       title={`${peer ? 'Edit' : 'Add'} ${isSite ? 'site' : 'user'}`}
@@ -65,7 +71,7 @@ export function PeerDialog({ vpn, peer, isSite, onNewKey, onClose }: Props) {
       reason={name.trim() === '' ? 'Enter a name' : (lacksSubnets ?? lacksKey)}
       submit={form}
       // A generated private key would be lost.
-      requests={publicKey.trim() === '' ? null : undefined}
+      requests={isGenerated ? null : undefined}
       onClose={onClose}
     >
       <Field
@@ -102,9 +108,11 @@ export function PeerDialog({ vpn, peer, isSite, onNewKey, onClose }: Props) {
         <Field
           label="Preshared key"
           hint={
-            hadPresharedKey
-              ? 'Leave empty to keep the current one.'
-              : 'From the configuration of the peer, or from wg genpsk.'
+            isGenerated
+              ? 'Leave empty to generate a new one.'
+              : hadPresharedKey
+                ? 'Leave empty to keep the current one.'
+                : 'From the configuration of the peer, or from wg genpsk.'
           }
           error={errorOf('presharedKey')}
         >

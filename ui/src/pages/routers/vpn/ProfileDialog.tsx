@@ -12,8 +12,9 @@ export type Profile = { peer: VpnPeer; privateKey?: string | undefined; preshare
 
 /** A denser code cannot be scanned from a screen. */
 const MAX_QR_LENGTH = 1_000
-/** WireGuard names its interface after the file. */
-const fileNameOf = ({ name }: Vpn) => `${name.replaceAll(/[^\w.-]/g, '-').slice(0, 15)}.conf`
+/** WireGuard names its interface after the file, and allows 15 characters. The end of the address keeps long names apart. */
+const fileNameOf = ({ name, address }: VpnPeer) =>
+  `${name.length <= 15 ? name : `${name.slice(0, 11)}-${address.split('.').at(-1)}`}.conf`
 
 export function ProfileDialog({
   vpn,
@@ -33,7 +34,7 @@ export function ProfileDialog({
     ? 'Import it into WireGuard now. Its private key is not stored, and cannot be shown again.'
     : "Fill in the peer's private key. If that is lost, edit the peer and clear its public key."
   useUnsaved(privateKey !== undefined, LOSE_SECRET)
-  const download = () => saveFile(new Blob([text], { type: 'application/octet-stream' }), fileNameOf(vpn))
+  const download = () => saveFile(new Blob([text], { type: 'application/octet-stream' }), fileNameOf(peer))
   const footer = (
     <>
       <Button onClick={onClose}>Done</Button>

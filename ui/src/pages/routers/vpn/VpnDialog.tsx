@@ -37,7 +37,7 @@ export function VpnDialog({ router, vpn, onClose }: Props) {
   return (
     <FormDialog
       title={vpn ? 'Edit VPN' : 'Create VPN'}
-      description={vpn && 'If you change its port or address, change them on each peer too.'}
+      description={vpn && 'If you change its subnet, port or address, change them on each peer too.'}
       action={vpn ? 'Save' : 'Create'}
       submit={form}
       onClose={onClose}

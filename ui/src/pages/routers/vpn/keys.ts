@@ -7,3 +7,6 @@ export async function generateKeys(): Promise<{ privateKey: string; publicKey: s
   const base64 = (key: string) => `${key.replaceAll('-', '+').replaceAll('_', '/')}=`
   return { privateKey: base64(d), publicKey: base64(x) }
 }
+
+export const generatePresharedKey = (): string =>
+  btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(32))))
