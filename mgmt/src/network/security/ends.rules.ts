@@ -45,7 +45,7 @@ export interface End {
 }
 
 export const invalid = (field: string, message: string) =>
-  new ApiError('invalid_request', message, { details: { [field]: message } })
+  new ApiError('invalid_request', message, { details: { issues: [{ in: 'querystring', path: field, message }] } })
 
 export const step = (title: string, verdict: NetworkTraceStep['verdict'], text: string): NetworkTraceStep => ({
   title,

@@ -20,6 +20,7 @@ function refuseUnspecified(rules: readonly SecurityRule[] = [], stored: readonly
     throw new ApiError(
       'invalid_request',
       `No machine has the address ${address}. For all addresses, enter ${address}/0.`,
+      { details: { field: 'cidrs' } },
     )
 }
 

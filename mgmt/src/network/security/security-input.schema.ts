@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
 import { adminOnly, open, refersTo } from '../../core/api/field-marks.ts'
 import { newId } from '../../core/lib/id.ts'
-import { cidrsOf } from '../../core/lib/ip.ts'
+import { cidrsOf, normalAddress, normalCidr } from '../../core/lib/ip.ts'
 import { parsePorts } from './ports.rules.ts'
 import { hasPorts } from './protocols.rules.ts'
 import { MAX_RULES, SecurityGroupConfig, SecurityPeer, SecurityRule } from './security-group.schema.ts'
@@ -16,9 +16,15 @@ export const inAnyCase = <T extends z.ZodType>(schema: T) =>
   z.preprocess(value => (typeof value === 'string' ? value.trim().toLowerCase() : value), schema)
 
 /** Takes `any` for the peer of that type, and replaces ranges of addresses with subnets. */
-function expandedPeer(peer: unknown): unknown {
+function expandedPeer(peer: unknown, context: z.core.$RefinementCtx): unknown {
   if (typeof peer === 'string' && peer.trim().toLowerCase() === 'any') return { type: 'any' }
   const cidrs = z.object({ cidrs: z.array(z.string().max(100)) }).safeParse(peer).data?.cidrs
+  for (const [index, text] of cidrs?.entries() ?? []) {
+    const [address, subnet] = [normalAddress(text.trim().replace(/[/ ].*/, '')), normalCidr(text)]
+    if (subnet === undefined || subnet.replace(/\/.*/, '') === address) continue
+    const message = `Enter ${address} for that address alone, or ${subnet} for its whole subnet.`
+    context.addIssue({ code: 'custom', path: ['cidrs', index], message })
+  }
   return cidrs === undefined ? peer : { ...Object(peer), cidrs: cidrs.flatMap(each => cidrsOf(each) ?? each) }
 }
 

@@ -36,7 +36,7 @@ describe('the API of security groups', () => {
   afterAll(async () => await app.close())
 
   it('stores ports and subnets in one notation', async () => {
-    const cidrs = [' 10.1.2.3/8', '192.0.2.0/255.255.255.0', '192.0.2.7/32', '2001:DB8:0:0::1/32', '::/0']
+    const cidrs = [' 10.0.0.0/8', '192.0.2.0/255.255.255.0', '192.0.2.7/32', '2001:DB8:0:0::/32', '::/0']
     const rule = {
       direction: 'inbound',
       protocol: 'tcp',
@@ -93,6 +93,8 @@ describe('the API of security groups', () => {
     { protocol: 'icmp', ports: 22 },
     { peer: { type: 'addresses', cidrs: [] } },
     { peer: { type: 'addresses', cidrs: ['10.0.0.0/33'] } },
+    { peer: { type: 'addresses', cidrs: ['10.0.0.5/24'] } },
+    { peer: { type: 'addresses', cidrs: ['2001:db8::5/64'] } },
     { peer: { type: 'addresses', cidrs: ['10.0.0.0/'] } },
     { peer: { type: 'addresses', cidrs: ['fe80::1%eth0'] } },
     { peer: { type: 'group', securityGroupId: '01890000-0000-7000-8000-0000000000aa' } },

@@ -1,7 +1,9 @@
 import { versionOf } from '../../core/lib/ip.ts'
 import { type Arrival, arrivalsAt, type Hop } from '../routers/path.rules.ts'
+import { externalAddressOf, networkWith } from '../routers/routing.plan.ts'
+import { isRouted } from '../routers/translations/routed.rules.ts'
 import type { NetworkAdapter } from './adapter.schema.ts'
-import { type End, endAt, endsOf, hasAddress, invalid, isStandby, type Scene, step } from './ends.rules.ts'
+import { type End, endAt, endsOf, hasAddress, invalid, isStandby, routerOf, type Scene, step } from './ends.rules.ts'
 import { hasPorts } from './protocols.rules.ts'
 import type { NetworkTrace, NetworkTraceQuery, NetworkTraceStep } from './trace.schema.ts'
 import { type Path, pathOf, sideOf, tunnelHop, unroutedHop, vacantHop } from './trace-path.rules.ts'
@@ -59,6 +61,27 @@ function packetOf({ protocol, port }: NetworkTraceQuery): Packet {
   return { protocol, port: hasPorts(protocol) ? port : undefined }
 }
 
+/** The translations of routers on the way to the adapter of `to`. From outside, its address may be left out. */
+function arrivalsAtAdapter(scene: Scene, from: End, to: End, address: string | undefined, packet: Packet) {
+  const at = (each: string) => arrivalsAt(scene.routers, sideOf(from), each, packet)
+  const isWanted = ({ target }: Arrival) => target?.adapterId === to.adapter?.id
+  if (address !== undefined) {
+    const arrivals = at(address)
+    if (arrivals.some(isWanted)) return { address, arrivals: arrivals.filter(isWanted) }
+    const elsewhere = ({ target, ...arrival }: Arrival): Arrival =>
+      target ? { ...arrival, verdict: 'blocked', text: `${arrival.text} That is not ${to.adapter?.vmName}.` } : arrival
+    return { address, arrivals: arrivals.slice(0, 1).map(elsewhere) }
+  }
+  const router = routerOf(scene, to.network)
+  if (router?.uplink === undefined || isRouted(router) || router === routerOf(scene, from.network)) return undefined
+  if (versionOf(from.address ?? '') === 6) return undefined
+  const entries = [...router.floatingIps, ...router.loadBalancers].map(each => each.address)
+  return [...entries, externalAddressOf(router.uplink)]
+    .filter(each => networkWith(router.networks, each) === undefined)
+    .map(each => ({ address: each, arrivals: at(each).filter(isWanted) }))
+    .find(({ arrivals }) => arrivals.length > 0)
+}
+
 /** There are several when a load balancer has several backends, or adapters share an address. */
 function candidatesOf(scene: Scene, query: NetworkTraceQuery): Candidate[] {
   const packet = packetOf(query)
@@ -67,12 +90,14 @@ function candidatesOf(scene: Scene, query: NetworkTraceQuery): Candidate[] {
     destinations.flatMap((asked): Candidate[] => {
       if (from.address && asked.address && versionOf(from.address) !== versionOf(asked.address))
         throw invalid('toAddress', 'Use IPv4 or IPv6 for both ends.')
-      const arrivals = query.toAdapter ? [] : arrivalsAt(scene.routers, sideOf(from), asked.address ?? '', packet)
+      const { address, arrivals = [] } = query.toAdapter
+        ? { ...arrivalsAtAdapter(scene, from, asked, query.toAddress, packet) }
+        : { address: asked.address, arrivals: arrivalsAt(scene.routers, sideOf(from), asked.address ?? '', packet) }
       const isPointless = from.adapter ? from.adapter === asked.adapter : !from.network && !asked.network
       if (arrivals.length === 0) return isPointless ? [] : [{ from, asked, to: asked }]
       return arrivals.map(arrival => {
         const adapter = scene.adapters.find(({ id }) => id === arrival.target?.adapterId)
-        const offered = { address: asked.address }
+        const offered = { address }
         return { from, asked: offered, arrival, to: adapter ? endAt(scene, adapter, arrival.target?.address) : offered }
       })
     }),

@@ -23,7 +23,7 @@ type Props = {
 /** Network adapters, with whether they are filtered and the addresses by which rules recognise them. */
 export function AdapterTable({ label, adapters, vms, first, empty }: Props) {
   const [edited, setEdited] = useState<NetworkAdapter | null>(null)
-  const networks = useQuery(queries.networks()).data
+  const networks = useQuery(queries.allNetworks()).data
   const denied = useDenied('vms:write')
   const networkOf = ({ networkId }: NetworkAdapter) => networks?.find(({ id }) => id === networkId)
   const vm = vms.find(({ id }) => id === edited?.vmId)

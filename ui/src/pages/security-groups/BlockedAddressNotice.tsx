@@ -12,7 +12,7 @@ import { AddressesDialog } from './AddressesDialog.tsx'
 export function BlockedAddressNotice({ vm }: { vm: Vm }) {
   const enabled = vm.state.power === 'running' && vm.config.nics.length > 0
   const adapters = useQuery({ ...securityQueries.adapters({ vmId: vm.id }), enabled }).data ?? []
-  const networks = useQuery(queries.networks()).data
+  const networks = useQuery(queries.allNetworks()).data
   const denied = useDenied('vms:write')
   const [editedId, setEditedId] = useState<string>()
   const nic = vm.config.nics.find(({ id }) => id === editedId)

@@ -2,7 +2,9 @@ import { useQuery } from '@tanstack/react-query'
 import { X } from 'lucide-react'
 import { useState } from 'react'
 import type { SecurityGroup } from '../../../../mgmt/api-types.ts'
+import { projectIdOf } from '../../../../mgmt/src/core/api/project-id.ts'
 import { isMember } from '../../../../mgmt/src/network/security/membership.rules.ts'
+import { projectOfNew } from '../../api/chosen-project.ts'
 import type { Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
@@ -39,7 +41,8 @@ const bodyOf = (draft: ReturnType<typeof draftOf>) => ({ ...draft, name: draft.n
 /** Creates a security group with its first rules, or changes the members and the mode of one. */
 export function GroupDialog({ existing, onClose }: { existing?: Tagged<SecurityGroup>; onClose: () => void }) {
   const [allowed, setAllowed] = useState<readonly string[]>([])
-  const vms = useQuery(queries.vms()).data ?? []
+  const projectId = existing ? projectIdOf(existing) : projectOfNew()
+  const vms = (useQuery(queries.allVms()).data ?? []).filter(vm => projectIdOf(vm) === projectId)
   const go = useNavigateTo()
 
   const firstRules = [

@@ -1,8 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { SecurityGroup, SecurityRule } from '../../../../mgmt/api-types.ts'
-import { cidrsOf } from '../../../../mgmt/src/core/lib/ip.ts'
-import { parsePorts } from '../../../../mgmt/src/network/security/ports.rules.ts'
+import { projectIdOf } from '../../../../mgmt/src/core/api/project-id.ts'
 import { RULE_PRIORITY } from '../../../../mgmt/src/network/security/precedence.rules.ts'
 import { hasPorts, normalProtocol } from '../../../../mgmt/src/network/security/protocols.rules.ts'
 import type { Tagged } from '../../api/client.ts'
@@ -47,25 +46,12 @@ function peerOf(choice: string, cidrs: string[]): SecurityRule['peer'] {
 const choiceOf = (peer: SecurityRule['peer'], ownId: string) =>
   peer.type !== 'group' ? peer.type : peer.securityGroupId === ownId ? 'self' : peer.securityGroupId
 
-function cidrProblem(cidrs: readonly string[]): string | undefined {
-  const wrong = cidrs.find(each => cidrsOf(each) === undefined)
-  if (wrong !== undefined) return `${wrong} is neither an address nor a subnet.`
-  return cidrs.length === 0 ? 'Enter an address or a subnet.' : undefined
-}
-
-function priorityProblem(priority: number): string | undefined {
-  const { first, last } = RULE_PRIORITY
-  return Number.isInteger(priority) && first <= priority && priority <= last
-    ? undefined
-    : `Enter a number from ${first} to ${last}.`
-}
-
 function draftOf(group: SecurityGroup, rule: SecurityRule | undefined) {
   const service = rule ? (serviceOf(rule)?.name ?? (hasPorts(rule.protocol) ? rule.protocol : 'other')) : 'tcp'
   return {
     service,
     otherProtocol: service === 'other' ? (rule?.protocol ?? '') : '',
-    ports: rule ? (rule.ports ?? 'all') : '',
+    ports: rule && hasPorts(rule.protocol) ? (rule.ports ?? 'all') : '',
     peer: rule ? choiceOf(rule.peer, group.id) : 'any',
     addresses: rule?.peer.type === 'addresses' ? rule.peer.cidrs.join(', ') : '',
     description: rule?.description ?? '',
@@ -78,7 +64,8 @@ type Draft = ReturnType<typeof draftOf>
 
 function serviceIn({ service, otherProtocol }: Draft) {
   const preset = SERVICES.find(({ name }) => name === service)
-  const protocol = preset?.protocol ?? (service === 'other' ? (normalProtocol(otherProtocol) ?? '') : service)
+  const protocol =
+    preset?.protocol ?? (service === 'other' ? (normalProtocol(otherProtocol) ?? otherProtocol) : service)
   return { preset, protocol }
 }
 
@@ -99,70 +86,55 @@ function ruleOf(draft: Draft) {
 
 /** Adds a rule to a group, or changes one. */
 export function RuleDialog({ group, direction, rule, onClose }: Props) {
-  const others = (useQuery(securityQueries.groups()).data ?? []).filter(({ id }) => id !== group.id)
-  const [isChecked, setChecked] = useState(false)
-
+  const others = (useQuery(securityQueries.allGroups()).data ?? []).filter(
+    each =>
+      each.id !== group.id &&
+      (projectIdOf(each) === projectIdOf(group) || (rule && choiceOf(rule.peer, group.id) === each.id)),
+  )
+  // After a lost response, Add replaces the rule that was stored.
+  const [newId] = useState(() => crypto.randomUUID())
   const form = useForm({
     resource: group,
     read: securityApi.read,
     toDraft: group => draftOf(group, group.config.rules.find(({ id }) => id === rule?.id) ?? rule),
     save(draft, { current, ifMatch }) {
       const { rules } = current.config
-      const edited = rule && entryIn(rules, rule)
-      const next = { direction, ...ruleOf(draft) }
-      const changed = rules.map(each => (each === edited ? { ...next, id: each.id } : each))
-      return securityApi.update(current, { rules: edited ? changed : [...rules, next] }, ifMatch)
+      const next = { id: rule ? entryIn(rules, rule).id : newId, direction, ...ruleOf(draft) }
+      const changed = rules.map(each => (each.id === next.id ? next : each))
+      return securityApi.update(current, { rules: changed.includes(next) ? changed : [...rules, next] }, ifMatch)
     },
     refresh: [['security-groups']],
     onSuccess: onClose,
   })
-  const { service, ports, peer: choice, addresses, priority } = form.draft
+  const { service, ports, peer: choice } = form.draft
   const { preset, protocol } = serviceIn(form.draft)
-  // An empty field must not open all ports by accident.
-  const parsed = preset ?? (ports.trim() === '' ? { problem: 'Enter ports, or "all".' } : parsePorts(ports))
-  const problems = {
-    priority: priority.trim() === '' ? undefined : priorityProblem(Number(priority)),
-    protocol: protocol === '' ? 'Enter the name of a protocol, or its number from 1 to 255.' : undefined,
-    ports: hasPorts(protocol) && 'problem' in parsed ? parsed.problem : undefined,
-    addresses: choice === 'addresses' ? cidrProblem(entriesOf(addresses)) : undefined,
-  }
-  const send = () => {
-    setChecked(true)
-    if (!Object.values(problems).some(Boolean)) form.mutate()
-  }
+  // To the API, no ports mean all of them, which an empty field must not open by accident.
+  const lacksPorts = hasPorts(protocol) && !preset && ports.trim() === ''
   return (
     <FormDialog
       title={`${rule ? 'Edit' : 'Add'} ${direction} rule`}
       action={rule ? 'Save' : 'Add'}
       submit={form}
-      onSubmit={send}
+      reason={lacksPorts ? 'Enter ports, or "all"' : null}
       onClose={onClose}
     >
       <div className="grid gap-4 sm:grid-cols-2">
         <Field label="Action">
           <Select options={ACTIONS} {...form.field('action')} />
         </Field>
-        <Field
-          label="Priority"
-          hint="The lowest number decides. In a tie, Deny wins."
-          error={isChecked && problems.priority}
-        >
+        <Field label="Priority" hint="The lowest number decides. In a tie, Deny wins.">
           <Input inputMode="numeric" placeholder={String(RULE_PRIORITY.default)} {...form.text('priority')} />
         </Field>
         <Field label="Service">
           <Select options={SERVICE_OPTIONS} {...form.field('service')} />
         </Field>
         {service === 'other' && (
-          <Field label="Protocol" hint="Such as GRE, OSPF, or 103." error={isChecked && problems.protocol}>
+          <Field label="Protocol" hint="Such as GRE, OSPF, or 103.">
             <Input mono {...form.text('otherProtocol')} />
           </Field>
         )}
         {hasPorts(protocol) && (
-          <Field
-            label={`${protocol.toUpperCase()} ports`}
-            hint="Such as 443, 8000-8100, or all."
-            error={isChecked && problems.ports}
-          >
+          <Field label={`${protocol.toUpperCase()} ports`} hint="Such as 443, 8000-8100, or all." name="ports">
             <Input
               mono
               value={preset?.ports ?? ports}
@@ -181,7 +153,7 @@ export function RuleDialog({ group, direction, rule, onClose }: Props) {
         <Field
           label="Addresses"
           hint="Such as 10.0.0.0/24, 192.0.2.7, 192.0.2.10-192.0.2.20, 2001:db8::/32."
-          error={isChecked && problems.addresses}
+          name="cidrs"
         >
           <Input mono {...form.text('addresses')} />
         </Field>

@@ -37,7 +37,7 @@ export function RulesCard({
   const denied = useGroupDenied(group)
   const { mode, mandatory } = group.config
   const seesHits = useMayEverywhere('networks:read') || !mandatory
-  const groups = useQuery(securityQueries.groups()).data
+  const groups = useQuery(securityQueries.allGroups()).data
   const hits = useQuery({ ...securityQueries.hits(group.id), enabled: seesHits }).data ?? []
   const words = WORDS[direction]
   const peerOf = (rule: SecurityRule) => describePeer(rule.peer, id => groups?.find(each => each.id === id)?.name)

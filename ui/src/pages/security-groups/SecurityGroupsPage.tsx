@@ -1,9 +1,11 @@
 import { useQuery } from '@tanstack/react-query'
 import { Lock, Plus, Route, ShieldCheck } from 'lucide-react'
-import { useState } from 'react'
+import { useMemo, useState } from 'react'
 import type { SecurityGroup, SecurityRule } from '../../../../mgmt/api-types.ts'
+import { useProjects } from '../../api/access-queries.ts'
 import { useDenied, useMayEverywhere } from '../../api/can.ts'
 import { securityQueries } from '../../api/security-queries.ts'
+import { withProjectNames } from '../../api/shown-names.ts'
 import { Link, useNavigateTo } from '../../components/Link.tsx'
 import { usePage } from '../../components/page.ts'
 import { QueryError } from '../../components/QueryState.tsx'
@@ -49,6 +51,8 @@ const COLUMNS: readonly Column<SecurityGroup>[] = [
 export function SecurityGroupsPage() {
   usePage('Security groups')
   const query = useQuery(securityQueries.groups())
+  const projects = useProjects()
+  const rows = useMemo(() => query.data && withProjectNames(query.data, projects), [query.data, projects])
   const [creating, setCreating] = useState<'ordinary' | 'mandatory' | null>(null)
   const denied = useDenied('networks:write')
   const isAdministrator = useMayEverywhere('networks:write')
@@ -83,7 +87,7 @@ export function SecurityGroupsPage() {
       <DataTable<SecurityGroup>
         label="Security groups"
         columns={COLUMNS}
-        rows={query.data}
+        rows={rows}
         getRowId={group => group.id}
         rowLabel={group => group.name}
         onOpen={group => go(paths.securityGroup(group.id))}

@@ -1,13 +1,15 @@
 import { useQuery } from '@tanstack/react-query'
+import { useRouter } from '@tanstack/react-router'
 import { type FormEvent, useState } from 'react'
 import type { NetworkTrace } from '../../../../mgmt/api-types.ts'
 import { hasPorts } from '../../../../mgmt/src/network/security/protocols.rules.ts'
-import { api } from '../../api/client.ts'
+import { useProjects } from '../../api/access-queries.ts'
 import { queries } from '../../api/queries.ts'
+import { read } from '../../api/query.ts'
+import { withProjectNames } from '../../api/shown-names.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { TextLink } from '../../components/Link.tsx'
-import { usePage, useSearchParam } from '../../components/page.ts'
-import { useAction } from '../../components/useAction.ts'
+import { usePage } from '../../components/page.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { Combobox, type ComboboxItem } from '../../ui/Combobox.tsx'
@@ -34,8 +36,8 @@ const VERDICTS = {
 } as const
 
 function useAdapterItems(): ComboboxItem[] {
-  const vms = useQuery(queries.vms()).data ?? []
-  const networks = useQuery(queries.networks()).data ?? []
+  const vms = withProjectNames(useQuery(queries.allVms()).data ?? [], useProjects())
+  const networks = useQuery(queries.allNetworks()).data ?? []
   return vms.flatMap(({ name, config }) =>
     config.nics.map(({ id, networkId, mac }) => ({
       value: id,
@@ -44,11 +46,13 @@ function useAdapterItems(): ComboboxItem[] {
   )
 }
 
-function EndFields({ side, end, onChange }: { side: string; end: End; onChange: (end: End) => void }) {
+type EndProps = { side: string; name: string; end: End; onChange: (end: End) => void }
+
+function EndFields({ side, name, end, onChange }: EndProps) {
   const items = useAdapterItems()
   return (
     <div className="grid gap-4 sm:grid-cols-2">
-      <Field label={`${side} VM`}>
+      <Field label={`${side} VM`} name={`${name}Adapter`}>
         <Combobox
           items={items}
           value={end.adapter}
@@ -56,7 +60,11 @@ function EndFields({ side, end, onChange }: { side: string; end: End; onChange: 
           placeholder="Choose a VM"
         />
       </Field>
-      <Field label={`${side} address`} hint={end.adapter ? 'Optional for a VM.' : 'For a machine that is not a VM.'}>
+      <Field
+        label={`${side} address`}
+        name={`${name}Address`}
+        hint={end.adapter ? 'Optional for a VM.' : 'For a machine that is not a VM.'}
+      >
         <Input mono value={end.address} onChange={event => onChange({ ...end, address: event.target.value })} />
       </Field>
     </div>
@@ -91,32 +99,47 @@ function Result({ trace: { verdict, steps } }: { trace: NetworkTrace }) {
   )
 }
 
-/** Answers "Why can't A reach B?". */
+const BLANK = { from: '', fromAddress: '', to: '', toAddress: '', protocol: 'tcp', port: '443', other: '' }
+type Draft = typeof BLANK
+
+const queryOf = ({ from, fromAddress, to, toAddress, protocol, port, other }: Draft) => ({
+  ...(from && { fromAdapter: from }),
+  ...(fromAddress.trim() && { fromAddress }),
+  ...(to && { toAdapter: to }),
+  ...(toAddress.trim() && { toAddress }),
+  ...(hasPorts(protocol) && port !== '' && { port: Number(port) }),
+  protocol: protocol === 'other' ? other : protocol,
+})
+
+/** Answers "Why can't A reach B?". What was traced is in the URL, so that Back traces it again after a fix. */
 export function TracePage() {
   usePage('Trace a connection', [{ label: 'Security groups', href: paths.securityGroups() }])
-  const [first] = useSearchParam('from', '')
-  const [from, setFrom] = useState<End>({ adapter: first || null, address: '' })
-  const [to, setTo] = useState<End>({ adapter: null, address: '' })
-  const [protocol, setProtocol] = useState<(typeof PROTOCOLS)[number]['value']>('tcp')
-  const [port, setPort] = useState('443')
-  const [other, setOther] = useState('')
-  const query = {
-    ...(from.adapter && { fromAdapter: from.adapter }),
-    ...(from.address.trim() && { fromAddress: from.address }),
-    ...(to.adapter && { toAdapter: to.adapter }),
-    ...(to.address.trim() && { toAddress: to.address }),
-    ...(hasPorts(protocol) && port !== '' && { port: Number(port) }),
-    protocol: protocol === 'other' ? other : protocol,
-  }
-  const trace = useAction({
-    title: 'Trace the connection',
-    run: (wanted: typeof query) => api('GET', '/network-trace', { query: wanted }),
-    quiet: true,
+  const { history } = useRouter()
+  const [inUrl] = useState(() => Object.fromEntries(new URLSearchParams(history.location.search)))
+  const [draft, setDraft] = useState<Draft>({ ...BLANK, ...inUrl })
+  const [traced, setTraced] = useState('protocol' in inUrl ? draft : undefined)
+  const change = (part: Partial<Draft>) => setDraft({ ...draft, ...part })
+  const { protocol, port, other } = draft
+  const end = (side: 'from' | 'to') => ({
+    name: side,
+    end: { adapter: draft[side] || null, address: draft[`${side}Address`] },
+    onChange: ({ adapter, address }: End) => change({ [side]: adapter ?? '', [`${side}Address`]: address }),
   })
-  const isCurrent = JSON.stringify(trace.variables) === JSON.stringify(query)
+  const query = queryOf(traced ?? draft)
+  const isCurrent = traced !== undefined && JSON.stringify(queryOf(draft)) === JSON.stringify(query)
+  const trace = useQuery({
+    ...read(['network-trace', query], '/network-trace', { query }),
+    enabled: traced !== undefined,
+    gcTime: 0,
+    retry: false,
+    refetchOnWindowFocus: false,
+  })
   const send = (event: FormEvent) => {
     event.preventDefault()
-    trace.mutate(query)
+    if (isCurrent) return void trace.refetch()
+    setTraced(draft)
+    const given = Object.entries(draft).filter(([key, value]) => value !== '' || key === 'port')
+    history.replace(`${history.location.pathname}?${new URLSearchParams(given)}`)
   }
   return (
     <>
@@ -125,15 +148,15 @@ export function TracePage() {
         <div className="flex max-w-3xl flex-col gap-4">
           <Card title="Why can't A reach B?">
             <form onSubmit={send} className="flex flex-col gap-4">
-              <EndFields side="Source" end={from} onChange={setFrom} />
-              <EndFields side="Destination" end={to} onChange={setTo} />
+              <EndFields side="Source" {...end('from')} />
+              <EndFields side="Destination" {...end('to')} />
               <div className="grid gap-4 sm:grid-cols-2">
                 <Field label="Protocol">
-                  <Select options={PROTOCOLS} value={protocol} onChange={setProtocol} />
+                  <Select<string> options={PROTOCOLS} value={protocol} onChange={protocol => change({ protocol })} />
                 </Field>
                 {protocol === 'other' && (
-                  <Field label="Name or number" hint="Such as VRRP, ESP, or 103.">
-                    <Input mono value={other} onChange={event => setOther(event.target.value)} />
+                  <Field label="Name or number" name="protocol" hint="Such as VRRP, ESP, or 103.">
+                    <Input mono value={other} onChange={event => change({ other: event.target.value })} />
                   </Field>
                 )}
                 {hasPorts(protocol) && (
@@ -143,20 +166,20 @@ export function TracePage() {
                       min={1}
                       max={65_535}
                       value={port}
-                      onChange={event => setPort(event.target.value)}
+                      onChange={event => change({ port: event.target.value })}
                     />
                   </Field>
                 )}
               </div>
               <FormError error={isCurrent && trace.error} />
               <div>
-                <Button type="submit" variant="primary" busy={trace.isPending}>
+                <Button type="submit" variant="primary" busy={trace.isFetching}>
                   Trace
                 </Button>
               </div>
             </form>
           </Card>
-          <div aria-live="polite">{isCurrent && trace.data && <Result trace={trace.data} />}</div>
+          <div aria-live="polite">{isCurrent && trace.isSuccess && <Result trace={trace.data} />}</div>
         </div>
       </div>
     </>

@@ -13,7 +13,7 @@ import { AdapterTable } from './AdapterTable.tsx'
 export function VmSecurityCard({ vm }: { vm: Vm }) {
   const mayTrace = useMayEverywhere('networks:read')
   const adapters = useQuery(securityQueries.adapters({ vmId: vm.id })).data ?? []
-  const groups = useQuery(securityQueries.groups()).data
+  const groups = useQuery(securityQueries.allGroups()).data
   const go = useNavigateTo()
   const [nic] = vm.config.nics
   if (nic === undefined || adapters.length === 0) return null
