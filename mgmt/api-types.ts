@@ -15657,6 +15657,7 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
@@ -15681,6 +15682,7 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
@@ -15706,6 +15708,7 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
@@ -15742,6 +15745,7 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
@@ -15754,6 +15758,7 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
@@ -15766,6 +15771,7 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
@@ -15790,6 +15796,7 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
@@ -15868,6 +15875,7 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string

@@ -105,7 +105,8 @@ async function change(session: Session, call: Call, subject: string): Promise<vo
     say(
       `This change reverts unless you confirm it within ${result.confirmWithinSeconds} s: lqx change confirm ${result.id}`,
     )
-  } else if (isEcho || result === undefined || spec.id in VERDICTS) say(`${subject}: done`)
+  } else if (isEcho || result === undefined || spec.id in VERDICTS)
+    say(`${subject}: ${query.dryRun ? 'would succeed' : 'done'}`)
   if (valueAt(result, ['state', 'restartRequired'])) say('Some changes take effect when the VM is rebooted.')
 }
 
@@ -157,7 +158,7 @@ export async function runDerived(command: Command, spec: CommandSpec, hooks: Hoo
   if (body && spec.method === 'POST') await requireFields(spec.fields, body)
   if (body) await hooks.refine?.(session, body)
   await hooks.preview?.(session, body ?? {})
-  if (spec.destroys && !options.yes) {
+  if (spec.destroys && !options.yes && !query.dryRun) {
     const also =
       spec.id === 'deleteVm' && query.deleteVolumes !== false ? ' and the volumes that were created for it' : ''
     await confirm(`${spec.summary}${also}: ${given.flat().join(', ') || 'continue'}?`, 'Add --yes to confirm.')

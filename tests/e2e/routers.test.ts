@@ -116,7 +116,7 @@ describe('a router', () => {
     const [download] = await Promise.all([at.visitor.page.waitForEvent('download'), press('Download')])
     const profile = await readFile(await download.path(), 'utf8')
     const { config, state } = await at.api.get<Vpn>('/api/v1/vpns/office')
-    expect(download.suggestedFilename()).toBe('office.conf')
+    expect(download.suggestedFilename()).toBe('ana-laptop.conf')
     expect(publicKeyOf(/PrivateKey = (.*)/.exec(profile)?.[1] ?? '')).toBe(config.peers[0]?.publicKey)
     expect(profile).toContain(`PublicKey = ${state.publicKey}\nEndpoint = vpn.example.com:51820`)
     await submit('Done')
@@ -136,6 +136,36 @@ describe('a router', () => {
     await submit('Done')
     await row(/^branch Connected 10.250.0.3/).scrollIntoViewIfNeeded()
     await at.visitor.screenshot('e2e a VPN')
+  })
+
+  it('gives a complete configuration to a peer whose key is replaced', async () => {
+    await press('Edit branch')
+    await fill({ 'Public key': '' })
+    await press('Save')
+    await dialog()
+      .getByText(/PresharedKey = \S{43}=/)
+      .waitFor()
+    await submit('Done')
+  })
+
+  it('says what keeps it and its networks from being deleted or changed', async () => {
+    const { page } = at.visitor
+    const question = page.getByRole('alertdialog')
+    await press('Delete')
+    await question.getByText('Delete the VPN first.').waitFor()
+    await question.getByRole('button', { name: 'Close' }).last().click()
+    await page.goto('/networks/front')
+    await press('Edit')
+    await fill({ Subnet: '10.95.0.0/24' })
+    await dialog().getByRole('link', { name: 'shop-front' }).waitFor()
+    await at.visitor.screenshot('e2e a subnet that is in use')
+    await fill({ Subnet: '10.90.0.0/24' })
+    await submit('Save changes')
+    await press('Delete')
+    await question.getByText('front cannot be deleted yet').waitFor()
+    await at.visitor.screenshot('e2e a network that is in use')
+    await question.getByRole('link', { name: 'shop-front' }).click()
+    await page.getByRole('heading', { name: 'shop-front', level: 1 }).waitFor()
   })
 
   it('is in the topology, between its uplink and its networks', async () => {

@@ -4,6 +4,8 @@ import type { Routes } from '../core/api/http.ts'
 import { operationsOf } from '../core/api/operations.ts'
 import { fromOtherHosts } from '../core/api/other-hosts.ts'
 import { paginate, paginateAll } from '../core/api/page.ts'
+import { isDryRun } from '../core/http/dry-run.ts'
+import { DELETION_PREVIEW } from '../core/kinds/resource.routes.ts'
 import { withOtherHosts } from './network.rules.ts'
 import { LeaseList, Network, NetworkCreate, NetworkList, NetworkUpdate } from './network.schema.ts'
 import type { NetworkService } from './network.service.ts'
@@ -98,10 +100,11 @@ export function networkRoutes(networks: NetworkService): Routes {
       sites: 'open',
       members: 'resource',
       audit: 'network.delete',
-      run: async ({ id, ifMatch }) => {
+      ...DELETION_PREVIEW,
+      run: async ({ id, ifMatch, request }) => {
         const { revision } = await networks.get(id)
         ifMatch(revision)
-        await networks.remove(id, revision)
+        await (isDryRun(request) ? networks.checkDeletion(id) : networks.remove(id, revision))
       },
     })
 

@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { UnicastMac } from '../core/api/address.schema.ts'
 import { newId } from '../core/lib/id.ts'
 import { formatAddress, netmask, overlap, parseAddress, parseSubnet } from '../core/lib/ip.ts'
+import { checkChange } from './change.rules.ts'
 import { gatewayOf } from './nat.rules.ts'
-import { bridgeMac, bridgeOf, checkChange, checkConfig, freeNatConfig, isOurBridge } from './network.rules.ts'
+import { bridgeMac, bridgeOf, checkConfig, freeNatConfig, isOurBridge } from './network.rules.ts'
 
 const nat = (subnet: string, dhcp: [string, string] | null = null) => ({
   type: 'nat' as const,

@@ -1,13 +1,11 @@
 import { ApiError } from '../core/api/errors.ts'
+import { invalidField } from '../core/api/invalid-field.ts'
 import { overlap, parseSubnet } from '../core/lib/ip.ts'
 import { uplinkBridgeOf } from './host-networks/devices.rules.ts'
-import { isSameName } from './host-networks/host-network.rules.ts'
 import type { HostLinkState } from './host-networks/host-network.schema.ts'
-import { configProblem, gatewayOf, type NatConfig, natOf, type UsedSubnet } from './nat.rules.ts'
+import { configProblem, type NatConfig, natOf, type UsedSubnet } from './nat.rules.ts'
 import type { Network, NetworkConfig } from './network.schema.ts'
-import { mtuOf } from './overlay/mtu.rules.ts'
 import { hasSubnet, isTunnelled } from './type.rules.ts'
-import { isSameVlans } from './vlan.rules.ts'
 
 /** Validation of networks. Pure. */
 
@@ -31,9 +29,7 @@ export const bridgeMac = (networkId: string): string => ['02', ...(digitsOf(netw
 /** Throws when a config cannot work on this host. */
 export function checkConfig(config: NetworkConfig, used: readonly UsedSubnet[]): void {
   const problem = configProblem(config, used)
-  if (problem === undefined) return
-  const [field = ''] = problem.field.split('.')
-  throw new ApiError('invalid_request', problem.message, { details: { [field]: problem.message } })
+  if (problem !== undefined) throw invalidField(`config.${problem.field}`, problem.message)
 }
 
 /** The problem when the host got an address in the subnet of an existing network; null without one. */
@@ -71,27 +67,6 @@ export function withOtherHosts(network: Network, others: readonly Network[]): Ne
   if (unwell === undefined) return network
   const problem = `Another host reports: ${unwell.state.problem}`
   return { ...network, state: { ...network.state, status: 'degraded', problem } }
-}
-
-/** Throws when a change would disconnect VMs or change the type of a network. */
-export function checkChange(name: string, before: NetworkConfig, after: NetworkConfig, usedBy: number): void {
-  if (before.type !== after.type) {
-    throw new ApiError('illegal_state', `The type of "${name}" cannot be changed. Create another network.`)
-  }
-  // Snapshots with memory and routers depend on it, also while no adapter is connected.
-  if (isTunnelled(before) && isTunnelled(after) && mtuOf(before) !== mtuOf(after))
-    throw new ApiError('illegal_state', `The MTU of "${name}" must stay ${mtuOf(before)}. Create another network.`)
-  if (usedBy === 0) return
-  if (before.type === 'bridged' && after.type === 'bridged' && !isSameName(before.uplink, after.uplink))
-    throw new ApiError('in_use', `${usedBy} network adapters use "${name}": remove them to change its uplink.`)
-  const moves =
-    (hasSubnet(before) && hasSubnet(after) && before.subnet !== after.subnet) ||
-    (before.type === 'bridged' && after.type === 'bridged' && !isSameVlans(before, after))
-  if (!moves && before.type === 'overlay' && after.type === 'overlay' && gatewayOf(before) !== gatewayOf(after))
-    throw new ApiError('in_use', `${usedBy} network adapters use "${name}": remove them to change its gateway.`)
-  if (!moves) return
-  const what = before.type === 'bridged' ? 'VLAN' : 'subnet'
-  throw new ApiError('in_use', `${usedBy} network adapters use "${name}": remove them to change its ${what}.`)
 }
 
 /** A free subnet for the built-in NAT network: 10.77.0.0/24 or one of the next. */

@@ -4,6 +4,7 @@ import type { Core, Service } from '../core/api/ports.ts'
 import { inProjectOf } from '../core/api/project-id.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
+import { requireUnused } from '../core/kinds/references.ts'
 import { newId } from '../core/lib/id.ts'
 import { inTurns } from '../core/lib/in-turn.ts'
 import { allSteps } from '../core/lib/together.ts'
@@ -11,12 +12,13 @@ import { requireStoredShare } from '../core/shares/share.rules.ts'
 import { withFreeName } from '../core/store/own.ts'
 import type { NetworkUsagePort } from '../vms/vm.port.ts'
 import { attachmentOf, switchOf } from './attachment.rules.ts'
+import { checkChange, checkUnused } from './change.rules.ts'
 import type { UplinkPort } from './host-networks/host-network.port.ts'
 import { natOf, routingOf, subnet6Of, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
-import { overlayNetworkKind } from './network.kind.ts'
+import { networkKind, overlayNetworkKind } from './network.kind.ts'
 import type { NetworkPort } from './network.port.ts'
-import { bridgeOf, checkChange, checkConfig, freeNatConfig, setupFailure, uplinkTrouble } from './network.rules.ts'
+import { bridgeOf, checkConfig, freeNatConfig, setupFailure, uplinkTrouble } from './network.rules.ts'
 import type { Lease, Network, NetworkConfig, NetworkCreate, NetworkUpdate } from './network.schema.ts'
 import { networkRecords, type StoredNetwork } from './network.store.ts'
 import { createNetworkWatch } from './network.watch.ts'
@@ -41,6 +43,8 @@ export interface NetworkService extends Service, Omit<NetworkPort, 'addressBook'
   leases(id: string): Promise<readonly Lease[]>
   create(input: NetworkCreate): Promise<StoredNetwork>
   update(id: string, change: NetworkUpdate, revision: number): Promise<StoredNetwork>
+  /** Throws what `remove` would. */
+  checkDeletion(id: string): Promise<unknown>
   remove(id: string, revision: number): Promise<void>
 }
 
@@ -285,6 +289,13 @@ export function createNetworkService(
     }
   }
 
+  const checkDeletion = async (id: string) => {
+    const record = await records.require(id)
+    checkUnused(record.name, record.config.builtIn, ports.usage.usersOfNetwork(id))
+    await requireUnused(core.store, networkKind, record)
+    return record
+  }
+
   return {
     start,
     async close() {
@@ -343,23 +354,10 @@ export function createNetworkService(
         return after
       }),
 
+    checkDeletion,
     remove: (id, revision) =>
       inTurn(async () => {
-        const record = await records.require(id)
-        if (record.config.builtIn) {
-          throw new ApiError('illegal_state', `"${record.name}" is built in and cannot be deleted.`)
-        }
-        const users = ports.usage.usersOfNetwork(id)
-        if (users.length > 0) {
-          const names = [...new Set(users.map(user => `"${user.name}"`))].join(', ')
-          throw new ApiError(
-            'in_use',
-            `"${record.name}" is used by ${names}. Disconnect their network adapters first.`,
-            {
-              details: { usedBy: users },
-            },
-          )
-        }
+        const record = await checkDeletion(id)
         await records.update(id, { phase: 'deleting' }, revision)
         await undo(specOf(record))
       }),

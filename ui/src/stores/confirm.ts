@@ -5,8 +5,8 @@ export type ConfirmRequest = {
   title: string
   /** Consequences in one or two sentences. */
   message?: string
-  /** Label of the button: "Delete", "Reboot". */
-  action: string
+  /** Label of the button: "Delete", "Reboot". Null if there is nothing to confirm. */
+  action: string | null
   /** Label of the other button, if it is not "Cancel". */
   cancel?: string
   /** Name that has to be typed when data would be lost. */

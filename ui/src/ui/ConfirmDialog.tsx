@@ -1,4 +1,4 @@
-import { type FormEvent, useId, useRef, useState } from 'react'
+import { type FormEvent, type MouseEvent, useId, useRef, useState } from 'react'
 import { confirmStore, type PendingConfirm } from '../stores/confirm.ts'
 import { useStore } from '../stores/create-store.ts'
 import { Button } from './Button.tsx'
@@ -15,6 +15,11 @@ function Question({ request }: { request: PendingConfirm }) {
     event.preventDefault()
     if (!mismatch) request.answer(true)
   }
+  const closeAtLink = ({ target }: MouseEvent) => {
+    // After the link has handled the click.
+    if (target instanceof Element && target.closest('a:not([target])'))
+      setTimeout(() => confirmStore.get() === request && request.answer(false))
+  }
   return (
     <Modal
       open
@@ -27,18 +32,24 @@ function Question({ request }: { request: PendingConfirm }) {
       footer={
         <>
           <Button onClick={() => request.answer(false)}>{request.cancel ?? 'Cancel'}</Button>
-          <Button
-            type="submit"
-            form={formId}
-            variant={request.danger === false ? 'primary' : 'danger'}
-            disabledReason={mismatch ? `Type ${typeName} to confirm` : null}
-          >
-            {request.action}
-          </Button>
+          {request.action !== null && (
+            <Button
+              type="submit"
+              form={formId}
+              variant={request.danger === false ? 'primary' : 'danger'}
+              disabledReason={mismatch ? `Type ${typeName} to confirm` : null}
+            >
+              {request.action}
+            </Button>
+          )}
         </>
       }
     >
-      {details && <div className="flex flex-col gap-3">{details}</div>}
+      {details && (
+        <div className="flex flex-col gap-3" onClickCapture={closeAtLink}>
+          {details}
+        </div>
+      )}
       <form id={formId} onSubmit={submit} className={typeName === undefined ? 'hidden' : undefined}>
         {typeName !== undefined && <TypedPhrase ref={input} phrase={typeName} typed={typed} onChange={setTyped} />}
       </form>

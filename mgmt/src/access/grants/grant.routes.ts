@@ -67,12 +67,14 @@ export const grantRoutes = (
     update: AccessRoleUpdate,
     sites: 'read-only',
     checkDeletion: revokeOrphans,
+    previewsDeletion: true,
   }),
   resourceRoutes(groups, {
     tag,
     item: UserGroup,
     create: UserGroupCreate,
     update: UserGroupUpdate,
+    previewsDeletion: true,
     sites: 'read-only',
   }),
   resourceRoutes(grants, {

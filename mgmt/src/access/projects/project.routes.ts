@@ -42,6 +42,7 @@ export const projectRoutes = (
     sites: 'open',
     members: { list: 'any', get: 'visible', shows: 'projects' },
     checkDeletion: revokeOrphans,
+    previewsDeletion: true,
     summaries: { delete: 'Delete an empty project' },
   }),
   transferRoutes(transfer),

@@ -1,11 +1,12 @@
 import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { listedFor, type MemberScope, type Shown } from '../api/access.ts'
-import { HostChoice, listOf, NamedListQuery, ProjectListQuery } from '../api/common.schema.ts'
+import { DryRunQuery, HostChoice, listOf, NamedListQuery, ProjectListQuery } from '../api/common.schema.ts'
 import type { Routes } from '../api/http.ts'
 import { operationsOf, type SiteAccess, sitesThatChange } from '../api/operations.ts'
 import { fromOtherHosts } from '../api/other-hosts.ts'
 import { paginate } from '../api/page.ts'
+import { isDryRun } from '../http/dry-run.ts'
 import type { Resource } from './declarations.ts'
 import { withArticle } from './names.ts'
 import { singularOf } from './registry.ts'
@@ -30,7 +31,15 @@ export interface ResourceApi<C, Item, Input = C> {
   /** Replaces the deletion of the record, for a resource that has more to delete. */
   remove?(id: string, request: FastifyRequest): Promise<void>
   deleteQuery?: z.ZodType
+  /** Gives the deletion a dry run, for a kind that others use. Not together with `remove`. */
+  previewsDeletion?: true
   summaries?: Partial<Record<Operation, string>>
+}
+
+export const DELETION_PREVIEW = {
+  description: 'A dry run deletes nothing, and fails as the deletion would.',
+  query: DryRunQuery as z.ZodType,
+  dryRun: true,
 }
 
 const pascalCase = (name: string) => name.replaceAll(/(?:^|-)(.)/g, (_, letter: string) => letter.toUpperCase())
@@ -130,6 +139,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
     route(`DELETE ${path}/:id`, {
       ...describe('delete', `Delete ${one}`),
       query: spec.deleteQuery,
+      ...(spec.previewsDeletion && DELETION_PREVIEW),
       ifMatch: 'required',
       ...writes('delete'),
       servedBy,
@@ -137,6 +147,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
         const resource = await store.require(id)
         ifMatch(resource.revision)
         await spec.checkDeletion?.(resource)
+        if (isDryRun(request)) return void (await store.deleting(resource)())
         await (spec.remove ? spec.remove(resource.id, request) : store.delete(resource.id, resource.revision))
       },
     })

@@ -36,7 +36,13 @@ export function routersFeature(
     service: { ...routing, list },
     restorers: [kindRestorer(routers, { adapt: adaptRouter }), vpnRestorer(vpns)],
     routes: [
-      resourceRoutes(routers, { item: Router, create: RouterCreate, update: RouterUpdate, sites: 'open' }),
+      resourceRoutes(routers, {
+        item: Router,
+        create: RouterCreate,
+        update: RouterUpdate,
+        sites: 'open',
+        previewsDeletion: true,
+      }),
       resourceRoutes(vpns, { item: Vpn, create: VpnCreate, update: VpnUpdate, sites: 'open' }),
     ],
     background: { routers: routing },

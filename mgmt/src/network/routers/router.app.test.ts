@@ -84,6 +84,28 @@ describe('the API of routers', () => {
     expect((await send('PATCH', 'routers/edge', change)).message).toContain(reason)
   })
 
+  it('refuses the entry that has changed, and names the one that is in its way', async () => {
+    const { config } = await send('GET', 'routers/edge')
+    const loadBalancers = [{ ...balancer, address: '203.0.113.10' }]
+    await send('PATCH', 'routers/edge', { loadBalancers })
+    expect(
+      (await send('PATCH', 'routers/edge', { portForwards: [{ port: 80, vmId: 'app' }] })).details.issues,
+    ).toMatchObject([
+      { path: 'portForwards.0.port', message: 'TCP port 80 of 203.0.113.10 already has the load balancer "api".' },
+    ])
+    await send('PATCH', 'routers/edge', config)
+    const withoutBack = { networkIds: ['front'], routes: [] }
+    expect((await send('PATCH', 'routers/edge', withoutBack)).message).toContain(
+      'the load balancer "api", 10.90.2.3 is not',
+    )
+  })
+
+  it('says in a dry run what keeps a network from being deleted, and deletes nothing', async () => {
+    expect((await send('DELETE', 'networks/empty?dryRun=true')).details.usedBy).toMatchObject([{ name: 'other' }])
+    expect(await send('DELETE', 'routers/other?dryRun=true')).toBe('')
+    expect((await send('GET', 'routers/other')).name).toBe('other')
+  })
+
   it('lets only routes through the uplink contain other subnets, and the most specific one decides', async () => {
     const routes = [
       { destination: '10.0.0.0/8', nextHop: '10.90.3.2' },
@@ -147,6 +169,18 @@ describe('the API of routers', () => {
     ['198.51.100.7', '203.0.113.10', 23, 'blocked', 'no port forward or load balancer for TCP 23'],
   ])('traces %s to %s:%i', async (from, to, port, verdict, text) => {
     const trace = await send('GET', `network-trace?fromAddress=${from}&toAddress=${to}&port=${port}`)
+    expect([trace.verdict, JSON.stringify(trace.steps)]).toEqual([verdict, expect.stringContaining(text)])
+  })
+
+  it.each([
+    ['web', '&toAddress=203.0.113.11&port=80', 'passes', 'floating IP 203.0.113.11 leads to web'],
+    ['web', '&port=80', 'passes', 'floating IP 203.0.113.11 leads to web'],
+    ['app', '&port=22', 'passes', 'port forward leads to app'],
+    ['app', '&port=23', 'blocked', 'back is private'],
+    ['app', '&toAddress=203.0.113.11&port=80', 'blocked', 'leads to web. That is not app.'],
+  ])('traces from outside to the VM %s with %s', async (vm, more, verdict, text) => {
+    const [{ id }] = (await send('GET', `network-adapters?vmId=${vm}`)).items
+    const trace = await send('GET', `network-trace?fromAddress=198.51.100.7&toAdapter=${id}${more}`)
     expect([trace.verdict, JSON.stringify(trace.steps)]).toEqual([verdict, expect.stringContaining(text)])
   })
 

@@ -1,3 +1,4 @@
+import { ApiError } from '../../core/api/errors.ts'
 import { inProjectOf } from '../../core/api/project-id.ts'
 import { defineKind } from '../../core/kinds/declarations.ts'
 import { RouterConfig } from './router.schema.ts'
@@ -13,6 +14,10 @@ export const routerKind = defineKind({
   usage: { addresses: () => 1 },
   usedBy: { kind: 'vms', ids: config => config.floatingIps.flatMap(({ vmId }) => vmId ?? []) },
   protects: 'nothing',
+  inUse: (name, usedBy) =>
+    new ApiError('in_use', `"${name}" has the VPN "${usedBy[0]?.name}". Delete the VPN first.`, {
+      details: { usedBy },
+    }),
   references: {
     networkIds: { to: 'networks', ids: config => [...config.networkIds, config.uplink?.networkId] },
     projectId: { to: 'projects', ids: config => config.loadBalancers.map(each => inProjectOf(each).projectId) },

@@ -32,6 +32,7 @@ export function securityGroupsFeature(
       shows: 'security-groups',
     },
     checkDeletion,
+    previewsDeletion: true,
   } as const
   return {
     service,

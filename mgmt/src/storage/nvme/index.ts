@@ -34,6 +34,7 @@ export function nvmeFeature({ core, sim }: FeatureContext, ports: Ports): Featur
         throw invalidField('nqn', `This subsystem was already added as "${other.name}". Edit its portals instead.`)
       return undefined
     },
+    previewsDeletion: true,
     async checkDeletion({ id, config }) {
       // A joining host can bring a duplicate, which keeps the hosts connected.
       if ((await duplicateOf(id, config.nqn)) === undefined) await service.requireUnused(id)

@@ -26,6 +26,7 @@ export function resourcePoolsFeature({ core, sim }: FeatureContext, ports: Ports
     restorers: [kindRestorer(pools)],
     routes: [
       resourceRoutes(pools, {
+        previewsDeletion: true,
         item: ResourcePool,
         create: ResourcePoolCreate,
         update: ResourcePoolUpdate,

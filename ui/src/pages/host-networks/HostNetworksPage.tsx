@@ -66,7 +66,7 @@ function BrokenPaths({ hosts }: { hosts: readonly HostEntry[] }) {
 function HostNetworks({ overview }: { overview: Tagged<HostNetworkOverview> }) {
   const { hosts, pending } = overview
   const config = pending ?? overview.config
-  const networks = useQuery(queries.networks()).data ?? []
+  const networks = useQuery(queries.allNetworks()).data ?? []
   const last = useQuery(queries.changes())
     .data?.filter(({ kind }) => kind === 'host-networks')
     .toSorted((a, b) => b.createdAt.localeCompare(a.createdAt))[0]
@@ -116,7 +116,8 @@ function HostNetworks({ overview }: { overview: Tagged<HostNetworkOverview> }) {
         {last && <LastChange change={last} />}
         {pending !== null && (
           <Notice tone="info" title="This page shows the pending change">
-            Run the connectivity test before you confirm it.
+            {config.networks.length > 0 ? 'Run the connectivity test' : 'Check the status of the uplinks'} before you
+            confirm it.
           </Notice>
         )}
         <Problems hosts={hosts} />

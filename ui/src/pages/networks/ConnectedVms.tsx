@@ -1,20 +1,26 @@
 import { useQuery } from '@tanstack/react-query'
 import type { Network } from '../../../../mgmt/api-types.ts'
+import { useProjects } from '../../api/access-queries.ts'
 import { queries } from '../../api/queries.ts'
+import { withProjectNames } from '../../api/shown-names.ts'
 import { TextLink } from '../../components/Link.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
 import { stateView } from '../vms/vm-state.ts'
+import { addressesIn } from './network-view.ts'
 
 /** The rest is in the list of VMs. */
 const SHOWN = 50
 
 /** VMs with a network adapter in this network. */
+export const useConnectedVms = ({ id }: Network) =>
+  (useQuery(queries.allVms()).data ?? []).filter(vm => vm.config.nics.some(nic => nic.networkId === id))
+
 export function ConnectedVms({ network }: { network: Network }) {
-  const vms = useQuery(queries.vms()).data ?? []
-  const connected = vms.filter(vm => vm.config.nics.some(nic => nic.networkId === network.id))
+  const connected = withProjectNames(useConnectedVms(network), useProjects())
+  const networks = useQuery(queries.allNetworks()).data ?? []
   return (
     <Card title={`Virtual machines (${connected.length})`} padded={false}>
       <SimpleTable
@@ -35,7 +41,7 @@ export function ConnectedVms({ network }: { network: Network }) {
                 .join(', ')}
             </span>,
             <span key="a" className="font-mono text-xs">
-              {vm.state.addresses.join(', ') || '–'}
+              {addressesIn(network, vm, networks).join(', ') || '–'}
             </span>,
           ],
         }))}

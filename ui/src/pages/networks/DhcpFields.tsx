@@ -10,20 +10,17 @@ const FIELDS = [
   { field: 'bootServer', label: 'Boot server', hint: 'The TFTP server that has the file.' },
 ] as const
 
-type Props = { draft: DhcpDraft; errors: Partial<DhcpDraft>; onChange: (values: Partial<DhcpDraft>) => void }
+type Props = { draft: DhcpDraft; onChange: (values: Partial<DhcpDraft>) => void }
 
 /** What DHCP tells guests besides their addresses. */
-export function DhcpFields({ draft, errors, onChange }: Props) {
+export function DhcpFields({ draft, onChange }: Props) {
   const [isOpen, setOpen] = useState(FIELDS.some(({ field }) => draft[field] !== ''))
   return (
-    <details
-      open={isOpen || FIELDS.some(({ field }) => errors[field])}
-      onToggle={event => setOpen(event.currentTarget.open)}
-    >
+    <details open={isOpen} onToggle={event => setOpen(event.currentTarget.open)}>
       <summary className="text-sm font-medium select-none">DHCP options</summary>
       <div className="mt-3 grid gap-4 sm:grid-cols-2">
         {FIELDS.map(({ field, label, hint }) => (
-          <Field key={field} label={label} hint={hint} error={errors[field]}>
+          <Field key={field} label={label} hint={hint} name={field}>
             <Input mono value={draft[field]} onChange={event => onChange({ [field]: event.target.value })} />
           </Field>
         ))}

@@ -14,7 +14,7 @@ import { paths } from '../../util/paths.ts'
 export function Leases({ network }: { network: Network }) {
   const enabled = useMayEverywhere('networks:read')
   const query = useQuery({ ...queries.leases(network.id), enabled, refetchInterval: 10_000 })
-  const vms = useQuery(queries.vms()).data ?? []
+  const vms = useQuery(queries.allVms()).data ?? []
   const owners = new Map(vms.flatMap(vm => vm.config.nics.map(nic => [nic.mac, vm] as const)))
   if (!enabled) return null
   return (

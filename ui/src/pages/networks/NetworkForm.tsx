@@ -1,5 +1,7 @@
+import { useQuery } from '@tanstack/react-query'
 import { ETHERNET_MTU, GUEST_MTU, OVERHEAD } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
 import { useMayEverywhere } from '../../api/can.ts'
+import { queries } from '../../api/queries.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input, TextArea } from '../../ui/Input.tsx'
 import { Notice } from '../../ui/Notice.tsx'
@@ -7,13 +9,12 @@ import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Switch } from '../../ui/Switch.tsx'
 import { UplinkField } from '../host-networks/UplinkField.tsx'
 import { DhcpFields } from './DhcpFields.tsx'
-import { derived, isPublic, type NetworkDraft, type NetworkIssues, vlansOf } from './network-form.ts'
+import { derived, isPublic, type NetworkDraft, vlansOf } from './network-form.ts'
 import { trunkText } from './network-view.ts'
 
 type Props = {
   draft: NetworkDraft
   onChange: (values: Partial<NetworkDraft>) => void
-  errors: NetworkIssues
   /** The type of an existing network cannot be changed. */
   fixedType: boolean
 }
@@ -26,10 +27,11 @@ function vlanHint(draft: NetworkDraft): string {
 }
 
 /** Fields of a network; empty ones are derived from the subnet. */
-export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
+export function NetworkForm({ draft, onChange, fixedType }: Props) {
   // Members of projects can only create overlay networks, and choose no IPv6 subnet.
   const isAdministrator = useMayEverywhere('networks:write')
   const hasChoice = isAdministrator && !fixedType
+  const cluster = useQuery(queries.cluster()).data
   const filled = derived(draft)
   const text = (field: Exclude<keyof NetworkDraft, 'isTrunk' | 'dhcp'>) => ({
     value: draft[field],
@@ -37,7 +39,7 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
   })
   return (
     <div className="flex flex-col gap-4">
-      <Field label="Name" error={errors.name} required>
+      <Field label="Name" name="name" required>
         <Input {...text('name')} />
       </Field>
       {hasChoice && (
@@ -73,9 +75,14 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
           ]}
         />
       )}
+      {hasChoice && draft.type === 'nat' && cluster && cluster.members.length > 1 && (
+        <Notice tone="info" title={`It is created on ${cluster.members.find(({ id }) => id === cluster.hostId)?.name}`}>
+          Only VMs on that host can use it. For another host, log in there. An overlay network spans all hosts.
+        </Notice>
+      )}
       {draft.type === 'bridged' && (
         <>
-          <UplinkField value={draft.uplink} error={errors.uplink} onChange={uplink => onChange({ uplink })} />
+          <UplinkField value={draft.uplink} error={undefined} onChange={uplink => onChange({ uplink })} />
           <Switch
             label="Trunk"
             hint="Guests tag their own traffic, as a firewall or a router does."
@@ -85,13 +92,13 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
           {draft.isTrunk ? (
             <Field
               label="Allowed VLANs"
-              error={errors.trunk}
+              name="trunk"
               hint="For example 10,20-30. Add 0 for untagged traffic. Leave empty for all VLANs, including the management VLAN."
             >
               <Input mono placeholder="All" {...text('trunk')} />
             </Field>
           ) : (
-            <Field label="VLAN" error={errors.vlan} hint={vlanHint(draft)}>
+            <Field label="VLAN" name="vlan" hint={vlanHint(draft)}>
               <Input placeholder="None" {...text('vlan')} />
             </Field>
           )}
@@ -101,7 +108,7 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
         <>
           <Field
             label="Subnet"
-            error={errors.subnet}
+            name="subnet"
             hint={
               filled && `The host${draft.type === 'overlay' ? ' of each VM' : ''} is its gateway, ${filled.gateway}.`
             }
@@ -114,14 +121,14 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
             </Notice>
           )}
           {draft.type === 'overlay' && (
-            <Field label="Gateway" error={errors.gateway} hint="Leave empty for the first address of the subnet.">
+            <Field label="Gateway" name="gateway" hint="Leave empty for the first address of the subnet.">
               <Input mono placeholder={filled?.gateway} {...text('gateway')} />
             </Field>
           )}
           {draft.type === 'overlay' && isAdministrator && (
             <Field
               label="IPv6 prefix"
-              error={errors.subnet6}
+              name="subnet6"
               hint="A /64, such as fd12:3456:789a:1::/64. VMs get their addresses by DHCPv6. If its router has an IPv6 uplink, they can be reached from outside."
             >
               <Input mono placeholder="None" {...text('subnet6')} />
@@ -137,10 +144,10 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
           )}
           {draft.type === 'nat' && draft.dhcp && (
             <div className="grid gap-4 sm:grid-cols-2">
-              <Field label="First address" error={errors.rangeStart}>
+              <Field label="First address" name="rangeStart">
                 <Input mono placeholder={filled?.rangeStart} {...text('rangeStart')} />
               </Field>
-              <Field label="Last address" error={errors.rangeEnd}>
+              <Field label="Last address" name="rangeEnd">
                 <Input mono placeholder={filled?.rangeEnd} {...text('rangeEnd')} />
               </Field>
             </div>
@@ -148,19 +155,19 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
           {(draft.type === 'overlay' || draft.dhcp) && (
             <Field
               label="DNS servers"
-              error={errors.dnsServers}
+              name="dnsServers"
               hint="Up to four, separated by spaces. Leave empty to use the host."
             >
               <Input mono placeholder={filled?.gateway} {...text('dnsServers')} />
             </Field>
           )}
-          {(draft.type === 'overlay' || draft.dhcp) && <DhcpFields draft={draft} errors={errors} onChange={onChange} />}
+          {(draft.type === 'overlay' || draft.dhcp) && <DhcpFields draft={draft} onChange={onChange} />}
         </>
       )}
       {draft.type === 'overlay' && !fixedType && (
         <Field
           label="MTU"
-          error={errors.mtu}
+          name="mtu"
           hint={`Enter 1500 if a router will connect it to an uplink. For full speed, the network between the hosts needs ${OVERHEAD} bytes more. It cannot be changed later.`}
         >
           <Input inputMode="numeric" placeholder={String(GUEST_MTU)} {...text('mtu')} />
@@ -169,7 +176,7 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
       {draft.type === 'layer2' && !fixedType && (
         <Field
           label="MTU"
-          error={errors.mtu}
+          name="mtu"
           hint={`For full speed, the network between the hosts needs ${OVERHEAD} bytes more. It cannot be changed later.`}
         >
           <Input inputMode="numeric" placeholder={String(ETHERNET_MTU)} {...text('mtu')} />

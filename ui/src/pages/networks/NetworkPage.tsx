@@ -12,11 +12,11 @@ import { queries } from '../../api/queries.ts'
 import { routerQueries } from '../../api/router-queries.ts'
 import { useShownNames } from '../../api/useShownNames.ts'
 import { Ago } from '../../components/Ago.tsx'
+import { confirmDeletion } from '../../components/confirm-deletion.tsx'
 import { TextLink, useNavigateTo } from '../../components/Link.tsx'
 import { usePage } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { confirm } from '../../stores/confirm.ts'
 import { Badge } from '../../ui/Badge.tsx'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
@@ -29,7 +29,7 @@ import { TransferButton } from '../projects/TransferButton.tsx'
 import { ConnectedVms } from './ConnectedVms.tsx'
 import { Leases } from './Leases.tsx'
 import { NetworkPanel } from './NetworkPanel.tsx'
-import { networkApi, whyNotDelete } from './network-api.ts'
+import { networkApi } from './network-api.ts'
 import { rangeOf, STATUS_VIEWS, segmentOf, TYPE_LABELS } from './network-view.ts'
 
 /** A network with its VMs and leases. */
@@ -59,7 +59,7 @@ function Actions({ network }: { network: Tagged<Network> }) {
   })
   const askToConfirm = async () => {
     const message = 'No VM uses it. Its settings and leases are lost.'
-    if (await confirm({ title: `Delete ${network.name}?`, message, action: 'Delete' })) remove.mutate()
+    if (await confirmDeletion('networks', network, { message })) remove.mutate()
   }
   return (
     <>
@@ -71,7 +71,7 @@ function Actions({ network }: { network: Tagged<Network> }) {
         variant="danger-ghost"
         icon={<Trash2 />}
         busy={remove.isPending}
-        disabledReason={denied ?? whyNotDelete(network)}
+        disabledReason={denied ?? (network.state.builtIn ? 'This built-in network cannot be deleted' : null)}
         onClick={() => void askToConfirm()}
       >
         Delete

@@ -68,7 +68,7 @@ export function TopologyPage() {
   usePage('Topology', [{ label: 'Networks', href: paths.networks() }])
   const networksQuery = useQuery(queries.networks())
   const vmsQuery = useQuery(queries.vms())
-  const groupsQuery = useQuery(securityQueries.groups())
+  const groupsQuery = useQuery(securityQueries.allGroups())
   return (
     <>
       <PageHeader title="Topology" description="A dotted line reaches its uplink through NAT on the hosts." />

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest'
+import type { Vm } from '../../../../mgmt/api-types.ts'
 import { Network, NetworkCreate } from '../../../../mgmt/src/network/network.schema.ts'
-import { type NetworkDraft, networkDraft, networkIssues, networkRequest } from './network-form.ts'
+import { type NetworkDraft, networkDraft, networkRequest } from './network-form.ts'
+import { addressesIn } from './network-view.ts'
 
 const nat: Network = Network.parse({
   id: '019a0000-0000-7000-8000-000000000001',
@@ -14,7 +16,6 @@ const fresh = (values: Partial<NetworkDraft>) => ({ ...networkDraft(undefined, [
 
 it('suggests a subnet next to the used ones, and the range within it', () => {
   const draft = fresh({ type: 'nat' })
-  expect(networkIssues(draft, [nat])).toEqual({})
   expect(NetworkCreate.parse(networkRequest(draft)).config).toMatchObject({
     subnet: '10.77.1.0/24',
     dhcp: { rangeStart: '10.77.1.100', rangeEnd: '10.77.1.250' },
@@ -33,12 +34,11 @@ it.each<[Partial<NetworkDraft>, string]>([
 ])('creates a trunk from %j, and keeps it when it is edited', (values, trunk) => {
   const { name, config } = networkRequest(fresh(values))
   expect(config).toEqual({ type: 'bridged', description: '', vlan: null, trunk })
-  expect(networkRequest(networkDraft({ ...nat, name, config }, []))).toEqual({ name, config })
+  expect(networkRequest(networkDraft(Network.parse({ ...nat, name, config }), []))).toEqual({ name, config })
 })
 
 it('creates overlay networks with a subnet of their own', () => {
   const draft = fresh({ type: 'overlay', dnsServers: '9.9.9.9' })
-  expect(networkIssues(draft, [nat])).toEqual({})
   const { config } = NetworkCreate.parse(networkRequest(draft))
   expect(config).toEqual({ type: 'overlay', description: '', subnet: '10.77.1.0/24', dnsServers: ['9.9.9.9'] })
 })
@@ -47,20 +47,29 @@ it('keeps unchanged values of an existing network', () => {
   expect(networkRequest(networkDraft(nat, [nat]))).toEqual({ name: nat.name, config: nat.config })
 })
 
-it.each<[keyof NetworkDraft, Partial<NetworkDraft>]>([
-  ['name', { name: 'NAT' }],
+it.each<[string, Partial<NetworkDraft>]>([
   ['vlan', { vlan: '4096' }],
   ['trunk', { isTrunk: true, trunk: '30-20' }],
   ['vlan', { vlan: '1.5' }],
-  ['subnet', { type: 'nat', subnet: '10.77.0.128/25' }],
-  ['subnet', { type: 'nat', subnet: '8.8.8.0/24' }],
-  ['subnet', { type: 'nat', subnet: '10.78.0.0/30' }],
   ['subnet', { type: 'nat', subnet: 'lots' }],
-  ['subnet', { type: 'overlay', subnet: '10.0.0.0/16' }],
-  ['rangeStart', { type: 'nat', rangeStart: '10.77.1.1' }],
-  ['rangeEnd', { type: 'nat', rangeEnd: '10.78.0.9' }],
-  ['rangeEnd', { type: 'nat', rangeStart: '10.77.1.200', rangeEnd: '10.77.1.100' }],
-  ['dnsServers', { type: 'nat', dnsServers: '1.1.1.1, dns' }],
-])('finds fault with %s: %j', (field, values) => {
-  expect(Object.keys(networkIssues(fresh(values), [nat]))).toEqual([field])
+  ['subnet6', { type: 'overlay', subnet6: 'fd12::/48' }],
+  ['mtu', { type: 'layer2', mtu: 'jumbo' }],
+  ['dhcp.rangeStart', { type: 'nat', rangeStart: 'first' }],
+  ['dnsServers.1', { type: 'nat', dnsServers: '1.1.1.1, dns' }],
+])('leaves a mistake in %s for the service to refuse: %j', (path, values) => {
+  const { error } = NetworkCreate.safeParse(networkRequest(fresh(values)))
+  expect(error?.issues[0]?.path.join('.')).toBe(`config.${path}`)
+})
+
+it('shows only the addresses that a VM has in this network', () => {
+  const network = (id: string, config: object) => ({ ...nat, id, config }) as Network
+  const [lan, dmz] = [network('lan', { type: 'bridged' }), network('dmz', { type: 'bridged' })]
+  const app = network('app', { type: 'overlay', subnet: '10.90.2.0/24' })
+  const shown = (...own: Network[]) => {
+    const nics = own.map(({ id }) => ({ networkId: id }))
+    const vm = { config: { nics }, state: { addresses: ['10.90.2.2', '192.0.2.7'] } } as Vm
+    return own.map(each => addressesIn(each, vm, [nat, lan, dmz, app]))
+  }
+  expect(shown(app, nat, lan)).toEqual([['10.90.2.2'], [], ['192.0.2.7']])
+  expect(shown(lan, dmz)).toEqual([[], []])
 })

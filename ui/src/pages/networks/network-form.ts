@@ -1,21 +1,10 @@
-import type { Network, NetworkConfig } from '../../../../mgmt/api-types.ts'
+import type { Network, NetworkConfig, NetworkCreate } from '../../../../mgmt/api-types.ts'
 import { freePart } from '../../../../mgmt/src/access/projects/address-range.rules.ts'
 import { parseHostOn } from '../../../../mgmt/src/core/lib/endpoint.ts'
-import {
-  formatAddress,
-  isAddress,
-  isPrivate,
-  isSubnet,
-  parseSubnet,
-  withPrefixLength,
-} from '../../../../mgmt/src/core/lib/ip.ts'
-import { configProblem, subnet6Of, type UsedSubnet } from '../../../../mgmt/src/network/nat.rules.ts'
-import { normalSubnet6 } from '../../../../mgmt/src/network/overlay/ipv6/ipv6.rules.ts'
-import { ETHERNET_MTU, MTU_RANGE } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
+import { formatAddress, isPrivate, isSubnet, parseSubnet, withPrefixLength } from '../../../../mgmt/src/core/lib/ip.ts'
+import { ETHERNET_MTU } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
 import { hasSubnet } from '../../../../mgmt/src/network/type.rules.ts'
 import { ALL, parseTrunk, parseVlan } from '../../../../mgmt/src/network/vlan.rules.ts'
-import { withApiName } from '../../api/shown-names.ts'
-import { nameProblem } from '../names.ts'
 import { type DhcpDraft, dhcpDraft, dhcpOptionsOf } from './dhcp-form.ts'
 import { defaultRange, freeSubnet } from './ipv4.ts'
 
@@ -44,22 +33,9 @@ export type NetworkDraft = DhcpDraft & {
   /** Empty for the default. */
   mtu: string
 }
-export type NetworkIssues = Partial<Record<keyof NetworkDraft, string>>
 
-/** Whether a router leads to an overlay network is left to the service to check. */
-const subnetsOf = (networks: readonly Network[]): UsedSubnet[] =>
-  networks.flatMap(({ name, config }) =>
-    hasSubnet(config)
-      ? [
-          {
-            subnet: config.subnet,
-            subnet6: subnet6Of(config),
-            by: `the network "${name}"`,
-            isRouted: config.type === 'overlay',
-          },
-        ]
-      : [],
-  )
+const subnetsOf = (networks: readonly Network[]) =>
+  networks.flatMap(({ config }) => (hasSubnet(config) ? config.subnet : []))
 
 /** Initial form values for a new or existing network. */
 export function networkDraft(existing: Network | undefined, all: readonly Network[]): NetworkDraft {
@@ -71,7 +47,7 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
     vlan: '',
     isTrunk: false,
     trunk: '',
-    subnet: freeSubnet(subnetsOf(all).map(({ subnet }) => parseSubnet(subnet))) ?? '',
+    subnet: freeSubnet(subnetsOf(all).map(parseSubnet)) ?? '',
     gateway: '',
     subnet6: '',
     dhcp: true,
@@ -138,60 +114,15 @@ const dnsOf = (draft: NetworkDraft): string[] =>
       return 'host' in found ? found.host : text
     })
 
-const FIELD_OF = {
-  subnet: 'subnet',
-  subnet6: 'subnet6',
-  gateway: 'gateway',
-  bootFile: 'bootFile',
-  bootServer: 'bootServer',
-  'dhcp.rangeStart': 'rangeStart',
-  'dhcp.rangeEnd': 'rangeEnd',
-  dnsServers: 'dnsServers',
-} as const
-
-/** Only checks the format of addresses here; other rules are shared with the service. */
-function subnetIssues(draft: NetworkDraft, others: readonly Network[]): NetworkIssues {
-  const range = derived(draft)
-  const dns = dnsOf(draft)
-  if (!isSubnet(subnetOf(draft))) {
-    return { subnet: 'Enter the first address and the prefix length, such as 10.77.0.0/24.' }
-  }
-  if (range && !isAddress(range.gateway)) return { gateway: 'Use an IPv4 address.' }
-  const hasRange = draft.type === 'nat' && draft.dhcp
-  if (hasRange && range && !isAddress(range.rangeStart)) return { rangeStart: 'Use an IPv4 address.' }
-  if (hasRange && range && !isAddress(range.rangeEnd)) return { rangeEnd: 'Use an IPv4 address.' }
-  if (!dns.every(isAddress)) return { dnsServers: 'Use IPv4 addresses, separated by spaces.' }
-  if (dns.length > 4) return { dnsServers: 'Use at most four.' }
-  const problem = configProblem(networkRequest(draft).config, subnetsOf(others))
-  return problem === undefined ? {} : { [FIELD_OF[problem.field]]: problem.message }
-}
-
-/** Errors by field. `others` are all other networks. */
-export function networkIssues(draft: NetworkDraft, others: readonly Network[]): NetworkIssues {
-  const names = new Set(others.map(network => withApiName(network).name.toLowerCase()))
-  const name = nameProblem(draft.name, names, 'network')
-  const issues: NetworkIssues = name ? { name } : {}
-  const { min, max } = MTU_RANGE
-  const { mtu = min } = mtuIn(draft)
-  if (['overlay', 'layer2'].includes(draft.type) && !(Number.isInteger(mtu) && mtu >= min && mtu <= max))
-    issues.mtu = `Enter a number from ${min} to ${max}.`
-  if (draft.type === 'overlay' && draft.subnet6.trim() !== '' && normalSubnet6(draft.subnet6) === undefined)
-    issues.subnet6 = 'Enter a global or unique local /64 prefix, such as fd12:3456:789a:1::/64.'
-  if (draft.type === 'layer2') return issues
-  if (draft.type !== 'bridged') return { ...issues, ...subnetIssues(draft, others) }
-  const vlans = vlansOf(draft)
-  if ('problem' in vlans) issues[draft.isTrunk ? 'trunk' : 'vlan'] = vlans.problem
-  return issues
-}
-
-/** The API request for a valid form. */
-export function networkRequest(draft: NetworkDraft): Pick<Network, 'name' | 'config'> {
+/** The API request. What cannot be read is sent as it was typed, so that the service refuses it. */
+export function networkRequest(draft: NetworkDraft): NetworkCreate {
   const { name, description } = draft
   if (draft.type === 'layer2')
     return { name, config: { type: 'layer2', description, mtu: ETHERNET_MTU, ...mtuIn(draft) } }
   if (draft.type === 'bridged') {
-    const vlans = vlansOf(draft)
-    if ('problem' in vlans) throw new Error(vlans.problem)
+    const parsed = vlansOf(draft)
+    const typed = draft.isTrunk ? { trunk: draft.trunk } : { vlan: draft.vlan }
+    const vlans = 'problem' in parsed ? typed : parsed
     return {
       name,
       config: { type: 'bridged', description, ...vlans, ...(draft.uplink !== '' && { uplink: draft.uplink }) },
@@ -200,7 +131,7 @@ export function networkRequest(draft: NetworkDraft): Pick<Network, 'name' | 'con
   const options = (draft.type === 'overlay' || draft.dhcp) && dhcpOptionsOf(draft)
   const gateway = gatewayIn(draft)
   const addressed = { description, subnet: subnetOf(draft), dnsServers: dnsOf(draft), ...options }
-  const subnet6 = normalSubnet6(draft.subnet6)
+  const subnet6 = draft.subnet6.trim()
   if (draft.type === 'overlay')
     return {
       name,
@@ -225,6 +156,9 @@ export function networkRequest(draft: NetworkDraft): Pick<Network, 'name' | 'con
 
 /** Members can only create overlay networks, in the address range of their project. */
 export function privateDraft(range: string | null | undefined, all: readonly Network[]): NetworkDraft {
-  const used = subnetsOf(all).map(({ subnet }) => subnet)
-  return { ...networkDraft(undefined, []), type: 'overlay', subnet: (range && freePart(range, 24, used)) ?? '' }
+  return {
+    ...networkDraft(undefined, []),
+    type: 'overlay',
+    subnet: (range && freePart(range, 24, subnetsOf(all))) ?? '',
+  }
 }

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { whyNotDelete } from './network-api.ts'
 import { rangeOf, segmentOf } from './network-view.ts'
 
 const bridged = (vlan: number | null) => ({ config: { type: 'bridged' as const, description: '', vlan } })
@@ -14,19 +13,4 @@ it('distinguishes networks by VLAN or subnet', () => {
   ])
   expect(rangeOf(nat({ rangeStart: '10.0.0.2', rangeEnd: '10.0.0.9' }))).toBe('10.0.0.2 – 10.0.0.9')
   expect(rangeOf(nat(null))).toBeNull()
-})
-
-it('explains why a network cannot be deleted', () => {
-  const state = {
-    status: 'active' as const,
-    bridge: '',
-    gateway: null,
-    leases: 0,
-    usedBy: 0,
-    problem: null,
-    builtIn: false,
-  }
-  expect(whyNotDelete({ state })).toBeNull()
-  expect(whyNotDelete({ state: { ...state, usedBy: 1 } })).toBe('In use by 1 network adapter: remove them first')
-  expect(whyNotDelete({ state: { ...state, builtIn: true } })).toMatch(/cannot be deleted/)
 })

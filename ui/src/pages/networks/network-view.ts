@@ -1,4 +1,6 @@
-import type { Network } from '../../../../mgmt/api-types.ts'
+import type { Network, Vm } from '../../../../mgmt/api-types.ts'
+import { isInCidr } from '../../../../mgmt/src/core/lib/ip.ts'
+import { natOf, subnet6Of } from '../../../../mgmt/src/network/nat.rules.ts'
 import { ALL } from '../../../../mgmt/src/network/vlan.rules.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
@@ -25,4 +27,25 @@ export function segmentOf({ config }: Pick<Network, 'config'>): string {
 /** The DHCP range; null without DHCP. */
 export function rangeOf({ config }: Pick<Network, 'config'>): string | null {
   return config.type === 'nat' && config.dhcp ? `${config.dhcp.rangeStart} – ${config.dhcp.rangeEnd}` : null
+}
+
+const subnetsOf = ({ config }: Network) => [natOf(config)?.subnet, subnet6Of(config)].flatMap(each => each ?? [])
+
+/**
+ * The addresses that a VM has in one of its networks. The subnets of bridged and layer-2 networks are not known, so in
+ * several of them a VM shows only the addresses that are declared for its adapter.
+ */
+export function addressesIn(
+  network: Network,
+  { config, state }: Pick<Vm, 'config' | 'state'>,
+  all: readonly Network[],
+): string[] {
+  const own = config.nics.filter(({ networkId }) => networkId === network.id)
+  if (own.length === config.nics.length) return state.addresses
+  const isIn = (each: Network, address: string) => subnetsOf(each).some(subnet => isInCidr(address, subnet))
+  if (subnetsOf(network).length > 0) return state.addresses.filter(address => isIn(network, address))
+  const others = config.nics.filter(nic => !own.includes(nic)).map(nic => all.find(({ id }) => id === nic.networkId))
+  if (others.every(each => each && subnetsOf(each).length > 0))
+    return state.addresses.filter(address => !others.some(each => each && isIn(each, address)))
+  return own.flatMap(nic => nic.addresses ?? [])
 }

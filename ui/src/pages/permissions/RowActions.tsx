@@ -1,6 +1,7 @@
 import { Pencil, Trash2 } from 'lucide-react'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
+import { confirmDeletion } from '../../components/confirm-deletion.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
 import { IconButton } from '../../ui/IconButton.tsx'
@@ -14,10 +15,10 @@ type Props = {
 
 const QUESTIONS = {
   grants: { action: 'Revoke', message: 'It takes effect at once, and closes the consoles that it allowed.' },
-  roles: { action: 'Delete', message: 'A role can only be deleted when no grant uses it.' },
+  roles: { action: 'Delete', message: 'No grant uses this role.' },
   'user-groups': {
     action: 'Delete',
-    message: 'Its users are kept. A group can only be deleted when it has no grants.',
+    message: 'It has no grants. Its users are kept.',
   },
 }
 
@@ -30,7 +31,11 @@ export function RowActions({ kind, id, name, onEdit }: Props) {
     refresh: [[kind]],
   })
   const ask = async () => {
-    if (await confirm({ title: `${title}?`, ...QUESTIONS[kind] })) remove.mutate()
+    const asked =
+      kind === 'grants'
+        ? confirm({ title: `${title}?`, ...QUESTIONS[kind] })
+        : confirmDeletion(kind, { id, name }, QUESTIONS[kind])
+    if (await asked) remove.mutate()
   }
   return (
     <span className="flex justify-end gap-1">

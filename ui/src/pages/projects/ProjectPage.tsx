@@ -8,11 +8,11 @@ import { accessQueries } from '../../api/access-queries.ts'
 import { useDenied, useMayEverywhere } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
 import { api } from '../../api/client.ts'
+import { confirmDeletion } from '../../components/confirm-deletion.tsx'
 import { useNavigateTo } from '../../components/Link.tsx'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
@@ -61,8 +61,8 @@ function ProjectView({ project }: { project: Tagged<Project> }) {
     onSuccess: () => go(paths.projects()),
   })
   const askToRemove = async () => {
-    const message = 'A project can only be deleted when it has no resources and no grants. Its backups are kept.'
-    if (await confirm({ title: `Delete ${name}?`, message, action: 'Delete' })) remove.mutate()
+    const message = 'It has no resources and no grants. Its backups are kept.'
+    if (await confirmDeletion('projects', project, { message })) remove.mutate()
   }
   const tabs = [
     { id: 'summary', label: 'Summary', content: <Summary project={project} /> },

@@ -4,10 +4,10 @@ import { useState } from 'react'
 import type { ResourcePool } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
 import { api, getTagged, type Tagged } from '../../api/client.ts'
+import { confirmDeletion } from '../../components/confirm-deletion.tsx'
 import { usePage } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { EmptyState } from '../../ui/EmptyState.tsx'
@@ -50,7 +50,7 @@ function Actions({ pool: { id, name }, pools }: Props) {
   })
   const ask = async () => {
     const message = 'The VMs of its projects keep running, without its limits and reservations.'
-    if (await confirm({ title: `Delete ${name}?`, message, action: 'Delete' })) remove.mutate()
+    if (await confirmDeletion('resource-pools', { id, name }, { message })) remove.mutate()
   }
   return (
     <div className="flex justify-end gap-1">

@@ -7,11 +7,11 @@ import { useDenied } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import { routerQueries } from '../../api/router-queries.ts'
+import { confirmDeletion } from '../../components/confirm-deletion.tsx'
 import { TextLink, useNavigateTo } from '../../components/Link.tsx'
 import { usePage } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { Notice } from '../../ui/Notice.tsx'
@@ -47,7 +47,7 @@ function Actions({ router }: Props) {
   const ask = async () => {
     const message =
       'Its networks no longer reach each other. Its load balancers, floating IP addresses, port forwards and routes are deleted.'
-    if (await confirm({ title: `Delete ${name}?`, message, action: 'Delete', typeName: name })) remove.mutate()
+    if (await confirmDeletion('routers', router, { message, typeName: name })) remove.mutate()
   }
   return (
     <>
@@ -73,7 +73,7 @@ function Actions({ router }: Props) {
 
 function Properties({ router: { config, state } }: Props) {
   const { uplink, networkIds, preferredHostId, description } = config
-  const networks = useQuery(queries.networks()).data ?? []
+  const networks = useQuery(queries.allNetworks()).data ?? []
   const hosts = useQuery(queries.hosts()).data ?? []
   const linksTo = (ids: readonly string[]) =>
     networks

@@ -8,11 +8,11 @@ import { useMayEverywhere } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import { securityQueries } from '../../api/security-queries.ts'
+import { confirmDeletion } from '../../components/confirm-deletion.tsx'
 import { TextLink, useNavigateTo } from '../../components/Link.tsx'
 import { usePage } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { confirm } from '../../stores/confirm.ts'
 import { Badge } from '../../ui/Badge.tsx'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
@@ -59,7 +59,7 @@ function Actions({ group }: { group: Tagged<SecurityGroup> }) {
     const message = mandatory
       ? 'Its rules no longer apply to the VMs of its projects, and are lost.'
       : 'It has no members. Its rules are lost.'
-    if (await confirm({ title: `Delete ${group.name}?`, message, action: 'Delete' })) remove.mutate()
+    if (await confirmDeletion('security-groups', group, { message })) remove.mutate()
   }
   return (
     <>
@@ -70,9 +70,7 @@ function Actions({ group }: { group: Tagged<SecurityGroup> }) {
         variant="danger-ghost"
         icon={<Trash2 />}
         busy={remove.isPending}
-        disabledReason={
-          denied ?? (group.state.members > 0 && !mandatory ? 'It has members: remove its VMs and tags first' : null)
-        }
+        disabledReason={denied}
         onClick={() => void ask()}
       >
         Delete
@@ -89,7 +87,7 @@ const VM_COLUMN = {
 
 function MembersCard({ groupId }: { groupId: string }) {
   const query = useQuery(securityQueries.adapters({ securityGroupId: groupId }))
-  const vms = useQuery(queries.vms()).data ?? []
+  const vms = useQuery(queries.allVms()).data ?? []
   return (
     <Card title="Members" padded={false}>
       <QueryState query={query} what="the members">

@@ -5,9 +5,9 @@ import { hostNqnOf } from '../../../../../mgmt/src/storage/nvme/nvme.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
 import { readAll } from '../../../api/query.ts'
+import { confirmDeletion } from '../../../components/confirm-deletion.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { CopyText } from '../../../ui/CopyText.tsx'
@@ -47,7 +47,7 @@ export function NvmeCard({ host }: { host: Host }) {
   })
   const askToRemove = async (subsystem: NvmeSubsystem) => {
     const message = 'All hosts disconnect from the subsystem. The data on its namespaces is kept.'
-    if (await confirm({ title: `Remove ${subsystem.name}?`, message, action: 'Remove' })) remove.mutate(subsystem)
+    if (await confirmDeletion('nvme-subsystems', subsystem, { message, action: 'Remove' })) remove.mutate(subsystem)
   }
   const rowAction = (label: string, { name }: NvmeSubsystem, onClick: () => void) => (
     <Button size="sm" variant="ghost" aria-label={`${label} ${name}`} disabledReason={denied} onClick={onClick}>
