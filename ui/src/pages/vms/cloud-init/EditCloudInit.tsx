@@ -35,7 +35,9 @@ export function EditCloudInit({ vm, userData, onClose }: Props) {
   })
   const { draft, change } = form
   const hasPassword = vm.config.cloudInit?.hasPassword ?? false
-  const issues = cloudInitIssues(draft, hasPassword)
+  // A VM without a login, such as a template, may stay without one.
+  const hadNoLogin = vm.config.cloudInit?.sshKeys.length === 0 && userData.trim() === ''
+  const issues = cloudInitIssues(draft, hasPassword || hadNoLogin)
   const reason = Object.values(issues)[0] ?? null
   return (
     <FormDialog
