@@ -66,7 +66,6 @@ export const WITHOUT_REQUEST = Object.values({
     'hosts/hardware/VirtualFunctions',
     'hosts/netboot/ServingCard',
     'security-groups/AddressesDialog',
-    'security-groups/RuleDialog',
     'usage/ProjectQuota',
     'vms/hardware/CdromCard',
   ],
