@@ -1,8 +1,11 @@
 /** How tags are read and compared, in the service, the UI and `lqx`. Their case does not matter. Pure. */
 
+/** The same for all spellings of a tag. */
+export const tagKey = (tag: string): string => tag.toLowerCase()
+
 export function hasTag(tags: readonly string[], tag: string): boolean {
-  const wanted = tag.toLowerCase()
-  return tags.some(each => each.toLowerCase() === wanted)
+  const wanted = tagKey(tag)
+  return tags.some(each => tagKey(each) === wanted)
 }
 
 export const hasAnyTag = (tags: readonly string[], wanted: readonly string[]): boolean =>
@@ -15,9 +18,11 @@ export const withoutTags = (tags: readonly string[], unwanted: readonly string[]
 export function uniqueTags(tags: readonly string[]): string[] {
   const first = new Map<string, string>()
   for (const tag of tags.map(each => each.trim()))
-    if (tag !== '' && !first.has(tag.toLowerCase())) first.set(tag.toLowerCase(), tag)
+    if (tag !== '' && !first.has(tagKey(tag))) first.set(tagKey(tag), tag)
   return [...first.values()]
 }
 
+export const TAG_SEPARATOR = /[,;\t\r\n]/
+
 /** The tags in a list that was typed or pasted. A tag may contain spaces. */
-export const parseTags = (text: string): string[] => uniqueTags(text.split(/[,;\t\r\n]/))
+export const parseTags = (text: string): string[] => uniqueTags(text.split(TAG_SEPARATOR))

@@ -4,6 +4,7 @@ import { FormDialog } from '../../components/FormDialog.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { plural } from '../../util/units.ts'
+import { tagsProblem } from './create/validate.ts'
 import { NameList } from './NameList.tsx'
 import { TagInput } from './TagInput.tsx'
 import { changedTags, countTags, type TagChange } from './tags.ts'
@@ -16,7 +17,8 @@ export function EditTags({ vms, isPending, onClose, onSave }: Props) {
   const [add, setAdd] = useState<readonly string[]>([])
   const [remove, setRemove] = useState<readonly string[]>([])
   const current = useMemo(() => countTags(vms), [vms])
-  const reason = add.length + remove.length === 0 ? 'Add a tag, or select one to remove' : null
+  const isChanged = add.length + remove.length > 0
+  const reason = isChanged ? (tagsProblem(add) ?? null) : 'Add a tag, or select one to remove'
   return (
     <FormDialog
       requests={() => vms.map(vm => vmApi.update(vm.id, { tags: changedTags(vm.config.tags, { add, remove }) }, '*'))}
@@ -25,7 +27,7 @@ export function EditTags({ vms, isPending, onClose, onSave }: Props) {
       title={`Edit the tags of ${vms.length === 1 ? vms[0]?.name : plural(vms.length, 'VM')}`}
       action="Save"
       reason={reason}
-      submit={{ isPending, error: null, isChanged: reason === null }}
+      submit={{ isPending, error: null, isChanged }}
       onSubmit={() => onSave({ add, remove })}
     >
       <NameList names={vms.map(vm => vm.name)} />

@@ -1,4 +1,5 @@
 import { ChevronsUpDown } from 'lucide-react'
+import { hasTag, uniqueTags, withoutTags } from '../../../../mgmt/src/model/vms/tags.rules.ts'
 import { controlClass } from '../../ui/Input.tsx'
 import { Menu, MenuCheckbox } from '../../ui/Menu.tsx'
 import { cx } from '../../util/cx.ts'
@@ -8,7 +9,7 @@ type Props = { tags: readonly string[]; chosen: readonly string[]; onChange: (ta
 /** Chooses the tags that a VM has to have. */
 export function TagFilter({ tags, chosen, onChange }: Props) {
   // Tags that no VM has any more can still be cleared.
-  const offered = [...new Set([...tags, ...chosen])].toSorted((a, b) => a.localeCompare(b))
+  const offered = uniqueTags([...tags, ...chosen]).toSorted((a, b) => a.localeCompare(b))
   if (offered.length === 0) return null
   const [first = 'Any tag'] = chosen
   const text = chosen.length > 1 ? `${chosen.length} tags` : first
@@ -24,8 +25,8 @@ export function TagFilter({ tags, chosen, onChange }: Props) {
         {offered.map(tag => (
           <MenuCheckbox
             key={tag}
-            checked={chosen.includes(tag)}
-            onChange={checked => onChange(checked ? [...chosen, tag] : chosen.filter(each => each !== tag))}
+            checked={hasTag(chosen, tag)}
+            onChange={checked => onChange(checked ? [...chosen, tag] : withoutTags(chosen, [tag]))}
           >
             {tag}
           </MenuCheckbox>

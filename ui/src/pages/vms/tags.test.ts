@@ -3,11 +3,11 @@ import { ApiFailure } from '../../api/errors.ts'
 import { changedTags, changeTagsOf, countTags } from './tags.ts'
 
 it('adds and removes tags, and keeps the others in their order', () => {
-  expect(changedTags(['b', 'a', 'old'], { add: ['new', 'a'], remove: ['old'] })).toEqual(['b', 'a', 'new'])
+  expect(changedTags(['b', 'a', 'old'], { add: ['new', 'A'], remove: ['OLD'] })).toEqual(['b', 'a', 'new'])
 })
 
 it('counts the tags of the selected VMs', () => {
-  const vms = [['web', 'shop'], ['shop'], []].map(tags => ({ config: { tags } }) as never)
+  const vms = [['web', 'shop'], ['Shop'], []].map(tags => ({ config: { tags } }) as never)
   expect(countTags(vms)).toEqual([
     { tag: 'shop', count: 2 },
     { tag: 'web', count: 1 },

@@ -1,4 +1,5 @@
 import type { Vm } from '../../../../mgmt/api-types.ts'
+import { tagKey, uniqueTags, withoutTags } from '../../../../mgmt/src/model/vms/tags.rules.ts'
 import { withCurrent } from '../../api/current.ts'
 import { tagsProblem } from './create/validate.ts'
 import { vmApi } from './vm-api.ts'
@@ -6,15 +7,16 @@ import { vmApi } from './vm-api.ts'
 export type TagChange = { add: readonly string[]; remove: readonly string[] }
 
 /** The tags after a change. */
-export const changedTags = (tags: readonly string[], { add, remove }: TagChange): string[] => [
-  ...new Set([...tags.filter(tag => !remove.includes(tag)), ...add]),
-]
+export const changedTags = (tags: readonly string[], { add, remove }: TagChange): string[] =>
+  uniqueTags([...withoutTags(tags, remove), ...add])
 
 /** The tags of VMs by name, with the number of VMs that have each. */
 export function countTags(vms: readonly Pick<Vm, 'config'>[]): { tag: string; count: number }[] {
-  const counts = new Map<string, number>()
-  for (const tag of vms.flatMap(({ config }) => config.tags)) counts.set(tag, (counts.get(tag) ?? 0) + 1)
-  return [...counts].map(([tag, count]) => ({ tag, count })).toSorted((a, b) => a.tag.localeCompare(b.tag))
+  const all = vms.flatMap(({ config }) => uniqueTags(config.tags))
+  const sameTags = Map.groupBy(all, tagKey)
+  return uniqueTags(all)
+    .map(tag => ({ tag, count: sameTags.get(tagKey(tag))?.length ?? 0 }))
+    .toSorted((a, b) => a.tag.localeCompare(b.tag))
 }
 
 /** Changes some tags of a VM. Those that others change at the same time are kept. */

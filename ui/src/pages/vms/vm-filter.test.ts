@@ -4,7 +4,7 @@ import { filterVms } from './vm-filter.ts'
 
 const vm = (name: string, tags: string[], power = 'off') =>
   ({ name, config: { tags, disks: [{ volumeId: name }] }, state: { power, hostId: 'h' } }) as unknown as Vm
-const vms = [vm('web-1', ['shop', 'web']), vm('web-2', ['web'], 'running'), vm('db-1', ['shop'])]
+const vms = [vm('web-1', ['shop', 'web']), vm('web-2', ['web'], 'running'), vm('db-1', ['Shop'])]
 const ANY = { power: '', host: '', pool: '', tags: [], folder: '' }
 const volumes = [
   { id: 'web-1', config: { poolId: 'nas' } },

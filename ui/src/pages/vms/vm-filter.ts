@@ -6,6 +6,7 @@ import {
   hasHealth,
   WRONG_CLOCK_SECONDS,
 } from '../../../../mgmt/src/model/guest/health.rules.ts'
+import { hasTag, uniqueTags } from '../../../../mgmt/src/model/vms/tags.rules.ts'
 import { NO_FOLDER, outside } from './folders/folder-tree.ts'
 
 /** In the filter by status, templates are not among the VMs that are off. */
@@ -70,7 +71,7 @@ export function filterVms(
       (!filter.host || vm.state.hostId === filter.host) &&
       (!filter.pool || vm.config.disks.some(disk => inPool.has(disk.volumeId))) &&
       (!filter.protection || hasProtection(vm, filter.protection)) &&
-      filter.tags.every(tag => vm.config.tags.includes(tag)),
+      filter.tags.every(tag => hasTag(vm.config.tags, tag)),
   )
 }
 
@@ -84,6 +85,6 @@ export function filterChoices(vms: readonly Vm[]): { hosts: { id: string; name: 
   }
   return {
     hosts: [...hosts].map(([id, name]) => ({ id, name })).toSorted((a, b) => a.name.localeCompare(b.name)),
-    tags: [...tags].toSorted((a, b) => a.localeCompare(b)),
+    tags: uniqueTags([...tags]).toSorted((a, b) => a.localeCompare(b)),
   }
 }
