@@ -20,6 +20,8 @@ afterAll(() => catalog[Symbol.asyncDispose]())
 
 const click = (name: string) => at.visitor.page.getByRole('button', { name, exact: true }).last().click()
 const choose = (name: string) => at.visitor.page.getByRole('radio', { name: new RegExp(`^${name}`) }).check()
+/** The pixels of the form that are below the window. */
+const overflow = () => at.visitor.page.getByRole('main').evaluate(main => main.scrollHeight - main.clientHeight)
 const create = (name: string) =>
   at.api.post<{ taskId: string }>('/api/v1/vms', { name, cloudImage: 'debian-13', disks: [{ sizeGiB: 20 }] })
 
@@ -40,10 +42,12 @@ it('downloads a cloud image once for all VMs, and shows how to log in', async ()
   const { page } = at.visitor
   const download = Promise.withResolvers<void>()
   catalog.image.held = download.promise
+  await click('Change')
   await choose('Debian 13')
   const [password = 'none'] = /[a-z]{18}/.exec(String(await page.getByText(/^Log in as admin/).textContent())) ?? []
   expect(await at.visitor.findingsInBothThemes()).toEqual([])
   await at.visitor.screenshot('create vm')
+  expect(await overflow()).toBe(0)
   await click('Create and start')
   await page
     .getByRole('main')
@@ -62,11 +66,21 @@ it('downloads a cloud image once for all VMs, and shows how to log in', async ()
   })
 })
 
+it('keeps the tiles open while arrow keys move through them', async () => {
+  const { page } = at.visitor
+  await nameInWizard(page, 'keys')
+  await page.getByRole('radio').first().press('ArrowDown')
+  expect(await page.getByRole('radio').nth(1).isChecked()).toBe(true)
+  await click('Done')
+  expect(await page.getByRole('radio').count()).toBe(0)
+})
+
 it('has purposes that pass the dry run with each guest type, and spare what was typed', async () => {
   const { page } = at.visitor
   await nameInWizard(page, 'purposeful')
   await choose('No media')
   await page.getByRole('textbox', { name: 'CPUs' }).fill('3')
+  await page.getByText(/^Advanced/).click()
   for (const guestType of ['linux', 'windows', 'other']) {
     await page.getByLabel('Guest OS').selectOption(guestType)
     for (const { label, options, adapters } of Object.values(PURPOSES)) {

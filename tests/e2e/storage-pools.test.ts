@@ -113,7 +113,6 @@ describe('storage pools', () => {
     await page.getByRole('radio', { name: /^No media/ }).check()
     await page.getByRole('textbox', { name: 'Size' }).fill('5')
     await page.getByLabel('Space').selectOption('thick')
-    await page.getByText('The full size is reserved in the pool immediately.').waitFor()
     await page.getByRole('button', { name: 'Create only' }).click()
     await page.getByRole('heading', { level: 1, name: 'reserved', exact: true }).waitFor()
     const { items } = await at.api.get<{ items: Volume[] }>('/api/v1/volumes?limit=1000')

@@ -68,5 +68,9 @@ it('the driver CD is preselected for Windows, and dropped together with the ISO'
     return [config?.driversImageId ?? null, config?.disks[0]?.bus]
   }
   expect(await create('fast')).toEqual([drivers.id, 'virtio'])
-  expect(await create('plain', () => page.getByRole('radio', { name: /^No media/ }).check())).toEqual([null, 'sata'])
+  const removeMedia = async () => {
+    await page.getByRole('button', { name: 'Change', exact: true }).click()
+    await page.getByRole('radio', { name: /^No media/ }).check()
+  }
+  expect(await create('plain', removeMedia)).toEqual([null, 'sata'])
 })

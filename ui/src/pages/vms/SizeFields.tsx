@@ -51,7 +51,7 @@ export function MemoryInput({ label, value, onChange, disabled = false }: Memory
 export function SizeFields({ value, onChange, errors, hints = {}, disabled = false }: Props) {
   const { memory } = value
   return (
-    <div className="grid gap-4 sm:grid-cols-2">
+    <div className="grid gap-3 sm:grid-cols-2">
       <Field label="CPUs" error={errors.cpus} hint={hints.cpus}>
         <Input
           inputMode="numeric"

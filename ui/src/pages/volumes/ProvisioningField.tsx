@@ -7,7 +7,7 @@ import { Select } from '../../ui/Select.tsx'
 export type Provisioning = NonNullable<Volume['config']['provisioning']>
 
 const OPTIONS: { value: Provisioning; label: string }[] = [
-  { value: 'thin', label: 'Thin: uses space as the guest writes' },
+  { value: 'thin', label: 'Thin: grows as the guest writes' },
   { value: 'thick', label: 'Thick: reserves the full size now' },
 ]
 

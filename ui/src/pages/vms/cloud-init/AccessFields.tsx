@@ -15,8 +15,8 @@ type Props = {
 /** Who may log in to a guest that cloud-init sets up. */
 export function AccessFields({ draft, onChange, errors, hints }: Props) {
   return (
-    <>
-      <div className="grid gap-4 sm:grid-cols-2">
+    <div className="@container">
+      <div className="grid grid-cols-2 gap-3 *:last:col-span-2 @[40rem]:grid-cols-4">
         <Field label="User" error={errors.user} hint={hints.user}>
           <Input value={draft.user} onChange={event => onChange({ user: event.target.value })} />
         </Field>
@@ -28,8 +28,8 @@ export function AccessFields({ draft, onChange, errors, hints }: Props) {
             onChange={event => onChange({ password: event.target.value })}
           />
         </Field>
+        <SshKeysField value={draft.sshKeys} onChange={sshKeys => onChange({ sshKeys })} error={errors.sshKeys} />
       </div>
-      <SshKeysField value={draft.sshKeys} onChange={sshKeys => onChange({ sshKeys })} error={errors.sshKeys} />
-    </>
+    </div>
   )
 }

@@ -39,7 +39,7 @@ export function CloudInitFields({ draft, onChange, errors, suggestedHostName, ad
     onChange: (event: { target: { value: string } }) => onChange({ [field]: event.target.value }),
   })
   return (
-    <div className="flex flex-col gap-4">
+    <div className="flex flex-col gap-3">
       {format ? (
         <Notice tone="info">
           {RAW_FORMAT_NAMES[format]} reaches the guest unchanged, so this form adds no user, keys or packages.

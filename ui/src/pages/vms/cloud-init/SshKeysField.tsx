@@ -1,5 +1,4 @@
 import { useQuery } from '@tanstack/react-query'
-import { Upload } from 'lucide-react'
 import { useEffect, useRef } from 'react'
 import { decodeText } from '../../../../../mgmt/src/core/lib/decode-text.ts'
 import { keysIn, readSshKeys } from '../../../../../mgmt/src/model/guest/ssh-key.rules.ts'
@@ -36,8 +35,8 @@ export function SshKeysField({ value, onChange, error }: Props) {
   }
   const isNew = remembered !== undefined && keys.length > 0 && keys.join('\n') !== remembered.join('\n')
   return (
-    <div className="flex flex-col gap-2">
-      <Field label="SSH keys" error={error} hint="OpenSSH public keys, one per line, or in PuTTYgen’s format.">
+    <div className="relative">
+      <Field label="SSH keys" error={error} hint="Public keys of OpenSSH or PuTTYgen, one per line.">
         <TextArea
           mono
           rows={2}
@@ -49,12 +48,12 @@ export function SshKeysField({ value, onChange, error }: Props) {
           }}
         />
       </Field>
-      <div className="flex flex-wrap gap-2">
-        <Button size="sm" icon={<Upload />} onClick={() => input.current?.click()}>
+      <div className="absolute -top-0.5 right-0 flex">
+        <Button size="sm" variant="ghost" onClick={() => input.current?.click()}>
           Add from file
         </Button>
         {isNew && error === undefined && (
-          <Button size="sm" busy={remember.isPending} onClick={() => remember.mutate()}>
+          <Button size="sm" variant="ghost" busy={remember.isPending} onClick={() => remember.mutate()}>
             Remember for next time
           </Button>
         )}

@@ -1,4 +1,5 @@
 import { ChevronRight } from 'lucide-react'
+import { useState } from 'react'
 import { whyHostCannotRun } from '../../../../../mgmt/src/model/hardware/presets.rules.ts'
 import { whyUefiCannotBoot } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
 import { Combobox } from '../../../ui/Combobox.tsx'
@@ -14,25 +15,32 @@ import { BUS_OPTIONS, busHint } from '../hardware/device-options.ts'
 import { TagInput } from '../TagInput.tsx'
 import { CpuModelField } from './CpuModelField.tsx'
 import type { VmDraft } from './draft.ts'
+import { PurposeSection } from './PurposeSection.tsx'
 import type { VmCreateForm } from './useVmCreate.ts'
 
 /** Settings that most VMs leave at their defaults. */
 export function AdvancedSection({ form }: { form: VmCreateForm }) {
   const { draft, dispatch, platform, virtualisation } = form
   const folders = useFolders()
+  const [isOpen, setIsOpen] = useState(false)
   const set = (values: Partial<Omit<VmDraft, 'nics' | 'name' | 'nameTyped'>>) => dispatch({ type: 'set', values })
   const refusal =
     virtualisation === 'none'
       ? 'Not available on this host: VMs are emulated and slow.'
       : whyHostCannotRun({ ...platform, guestType: draft.guestType, hardwareVirtualisation: true }, virtualisation)
   return (
-    <details className="group rounded-md border bg-panel">
-      <summary className="flex min-h-10 list-none items-center gap-2 px-4 text-sm font-medium select-none [&::-webkit-details-marker]:hidden">
+    <details
+      open={isOpen || Boolean(form.errorOf('tags') ?? form.errorOf('description'))}
+      onToggle={event => setIsOpen(event.currentTarget.open)}
+      className="group rounded-md border bg-panel"
+    >
+      <summary className="flex min-h-8 list-none items-center gap-2 px-4 text-sm font-medium select-none [&::-webkit-details-marker]:hidden">
         <ChevronRight aria-hidden className="size-3.5 text-ink-3 transition-transform group-open:rotate-90" />
         Advanced
-        <span className="font-normal text-ink-3 max-sm:hidden">Firmware, emulation, autostart, tags, bus</span>
+        <span className="font-normal text-ink-3 max-sm:hidden">Purpose, firmware, emulation, autostart, tags, bus</span>
       </summary>
       <div className="flex flex-col gap-5 border-t px-4 py-3">
+        <PurposeSection form={form} />
         <RadioCards
           label="Firmware"
           value={platform.firmware}

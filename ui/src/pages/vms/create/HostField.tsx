@@ -40,7 +40,6 @@ export function HostField({ form }: { form: VmCreateForm }) {
       label="Host"
       error={form.errorOf('hostId')}
       hint={boundBy && `It runs on ${host?.name}, the only host with ${boundBy}.`}
-      className="max-w-100"
     >
       <Select
         options={[...(isCluster ? automatic : [thisHost]), ...named]}

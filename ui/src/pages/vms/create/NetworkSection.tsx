@@ -1,7 +1,5 @@
 import { Plus, X } from 'lucide-react'
 import { LIMITS } from '../../../../../mgmt/src/model/hardware/limits.rules.ts'
-import { Button } from '../../../ui/Button.tsx'
-import { Card } from '../../../ui/Card.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { segmentOf, TYPE_LABELS } from '../../networks/network-view.ts'
@@ -23,49 +21,46 @@ export function NetworkSection({ form }: { form: VmCreateForm }) {
         ? 'No networks yet'
         : null
   return (
-    <Card
-      title="Network"
-      actions={
-        <Button
-          size="sm"
+    <fieldset className="min-w-0">
+      <legend className="mb-1 text-sm font-medium">Network</legend>
+      <div className="flex items-end gap-2 *:first:min-w-0 *:first:flex-1">
+        {draft.nics.length === 0 ? (
+          <p className="text-ink-3">No network adapter: the VM has no network access.</p>
+        ) : (
+          <ul className="flex flex-col gap-2">
+            {draft.nics.map((nic, index) => (
+              <li key={nic.key} className="flex items-center gap-2">
+                <Select
+                  aria-label={`Network of adapter ${index + 1}`}
+                  className="min-w-0 flex-1"
+                  options={options}
+                  value={nic.networkId}
+                  onChange={networkId => dispatch({ type: 'setNic', key: nic.key, values: { networkId } })}
+                />
+                <Select
+                  aria-label={`Model of adapter ${index + 1}`}
+                  className="w-44 max-sm:w-24"
+                  options={MODEL_OPTIONS}
+                  value={nic.model}
+                  onChange={model => dispatch({ type: 'setNic', key: nic.key, values: { model } })}
+                />
+                <IconButton
+                  label={`Remove adapter ${index + 1}`}
+                  icon={<X />}
+                  onClick={() => dispatch({ type: 'removeNic', key: nic.key })}
+                />
+              </li>
+            ))}
+          </ul>
+        )}
+        <IconButton
+          label="Add adapter"
           icon={<Plus />}
           disabledReason={reason}
           onClick={() => dispatch({ type: 'addNic', networkId: options[0]?.value ?? '' })}
-        >
-          Add adapter
-        </Button>
-      }
-    >
-      {draft.nics.length === 0 ? (
-        <p className="text-ink-3">No network adapter: the VM has no network access.</p>
-      ) : (
-        <ul className="flex flex-col gap-2">
-          {draft.nics.map((nic, index) => (
-            <li key={nic.key} className="flex items-center gap-2">
-              <Select
-                aria-label={`Network of adapter ${index + 1}`}
-                className="min-w-0 flex-1"
-                options={options}
-                value={nic.networkId}
-                onChange={networkId => dispatch({ type: 'setNic', key: nic.key, values: { networkId } })}
-              />
-              <Select
-                aria-label={`Model of adapter ${index + 1}`}
-                className="w-44 max-sm:w-24"
-                options={MODEL_OPTIONS}
-                value={nic.model}
-                onChange={model => dispatch({ type: 'setNic', key: nic.key, values: { model } })}
-              />
-              <IconButton
-                label={`Remove adapter ${index + 1}`}
-                icon={<X />}
-                onClick={() => dispatch({ type: 'removeNic', key: nic.key })}
-              />
-            </li>
-          ))}
-        </ul>
-      )}
+        />
+      </div>
       {error && <p className="mt-1 text-xs text-bad">{error}</p>}
-    </Card>
+    </fieldset>
   )
 }

@@ -4,7 +4,6 @@ import {
   type PurposeName,
   type PurposeOptions,
 } from '../../../../../mgmt/src/vms/hardware/purposes.rules.ts'
-import { Card } from '../../../ui/Card.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
 import type { VmCreateForm } from './useVmCreate.ts'
@@ -44,24 +43,22 @@ export function PurposeSection({ form: { draft, dispatch, networks = [] } }: { f
   const toggle = (key: Option, isOn: boolean) =>
     dispatch({ type: 'set', values: { options: { ...draft.options, [key]: (isOn ? options : DECLINED)[key] } } })
   return (
-    <Card title="Purpose">
-      <div className="flex flex-col gap-3">
-        <RadioCards
-          label={<span className="sr-only">Purpose</span>}
-          columns={3}
-          cards={CARDS}
-          value={draft.purpose}
-          onChange={purpose => dispatch({ type: 'purpose', purpose, networkIds: networks.map(({ id }) => id) })}
+    <div className="flex flex-col gap-3">
+      <RadioCards
+        label="Purpose"
+        columns={3}
+        cards={CARDS}
+        value={draft.purpose}
+        onChange={purpose => dispatch({ type: 'purpose', purpose, networkIds: networks.map(({ id }) => id) })}
+      />
+      {(Object.keys(options) as Option[]).map(key => (
+        <Checkbox
+          key={key}
+          {...textsOf(options)[key]}
+          checked={draft.options[key] === options[key]}
+          onChange={isOn => toggle(key, isOn)}
         />
-        {(Object.keys(options) as Option[]).map(key => (
-          <Checkbox
-            key={key}
-            {...textsOf(options)[key]}
-            checked={draft.options[key] === options[key]}
-            onChange={isOn => toggle(key, isOn)}
-          />
-        ))}
-      </div>
-    </Card>
+      ))}
+    </div>
   )
 }

@@ -1,30 +1,34 @@
-import { Card } from '../../../ui/Card.tsx'
-import { RadioCards } from '../../../ui/RadioCards.tsx'
+import { Field } from '../../../ui/Field.tsx'
+import { Select } from '../../../ui/Select.tsx'
 import { formatMiB, plural } from '../../../util/units.ts'
 import { SizeFields } from '../SizeFields.tsx'
 import { PRESETS, presetOf } from './draft.ts'
 import type { VmCreateForm } from './useVmCreate.ts'
 
+const OPTIONS = [
+  ...PRESETS.map(({ id, label, cpus, memoryMiB }) => ({
+    value: id,
+    label: `${label}: ${plural(cpus, 'CPU')}, ${formatMiB(memoryMiB)}`,
+  })),
+  { value: '', label: 'Custom', disabled: true },
+]
+
 /** CPUs and memory: a common size, or exact values. */
 export function SizeSection({ form }: { form: VmCreateForm }) {
   const { draft, dispatch, warnings } = form
   return (
-    <Card title="CPU and memory">
-      <div className="flex flex-col gap-4">
-        <RadioCards
-          label={<span className="sr-only">Size</span>}
-          columns={4}
-          value={presetOf(draft)?.id ?? null}
+    <div className="grid gap-3 sm:grid-cols-3">
+      <Field label="Preset">
+        <Select
+          options={OPTIONS}
+          value={presetOf(draft)?.id ?? ''}
           onChange={id => {
             const preset = PRESETS.find(each => each.id === id)
             if (preset) dispatch({ type: 'preset', preset })
           }}
-          cards={PRESETS.map(preset => ({
-            value: preset.id,
-            label: preset.label,
-            description: `${plural(preset.cpus, 'CPU')}, ${formatMiB(preset.memoryMiB)}`,
-          }))}
         />
+      </Field>
+      <div className="sm:col-span-2">
         <SizeFields
           value={draft}
           onChange={values => {
@@ -36,6 +40,6 @@ export function SizeSection({ form }: { form: VmCreateForm }) {
           hints={warnings}
         />
       </div>
-    </Card>
+    </div>
   )
 }

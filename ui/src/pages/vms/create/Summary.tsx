@@ -4,24 +4,17 @@ import { FormError } from '../../../components/FormError.tsx'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
-import { formatMiB, plural } from '../../../util/units.ts'
+import { plural } from '../../../util/units.ts'
 import { LoginText } from '../cloud-init/FirstLogin.tsx'
 import { DryRun } from './DryRun.tsx'
-import { type BootSource, memoryMiB, wholeNumber } from './draft.ts'
+import { wholeNumber } from './draft.ts'
 import { PlacementPlan } from './PlacementPlan.tsx'
 import type { VmCreateForm } from './useVmCreate.ts'
 
-function startOf(source: BootSource, image: string | undefined): string {
-  if (source === 'blank') return 'Network boot'
-  if (source === 'iso') return image ? `ISO ${image}` : 'No ISO chosen yet'
-  return image ? `Copy of ${image}` : 'No disk image chosen yet'
-}
-
+/** What the service or a section that is folded away decides. */
 function lines({
   draft,
-  image,
   cloudImage,
-  networks,
   host,
   placement,
   platform,
@@ -29,17 +22,10 @@ function lines({
 }: VmCreateForm): [label: string, text: string][] {
   const cpus = wholeNumber(draft.cpus)
   const model = cpuModel === 'cluster' ? 'cluster baseline' : cpuModel
-  const disk = wholeNumber(draft.diskGiB) || undefined
   const hasDisk = draft.withDisk || draft.source === 'image'
-  const names = draft.nics.map(nic => networks?.find(network => network.id === nic.networkId)?.name ?? '?')
   return [
-    ['Name', draft.name || '–'],
-    ['Boots from', cloudImage?.title ?? startOf(draft.source, image?.name)],
     ['CPU', !cpus ? '–' : [plural(cpus, 'CPU'), ...(cpuModel === 'host' ? [] : [model])].join(', ')],
-    ['Memory', formatMiB(memoryMiB(draft.memory))],
-    ['Disk', hasDisk ? `${formatMiB(disk && disk * 1024)}, ${draft.diskBus}` : 'None'],
     ['Pool', hasDisk ? (placement.pool?.name ?? 'Local storage of its host') : '–'],
-    ['Network', names.join(', ') || 'None'],
     ['Firmware', cloudImage && !draft.firmware ? 'As the image needs' : platform.firmware === 'uefi' ? 'UEFI' : 'BIOS'],
     ['Runs on', host?.name ?? 'Automatic'],
   ]
@@ -50,7 +36,7 @@ export function Summary({ form, onCreateOnly }: { form: VmCreateForm; onCreateOn
   const { warnings, platformNotes } = form
   const notes = [...new Set(Object.values(warnings))]
   return (
-    <div className="sticky top-5 flex min-w-0 flex-col gap-3">
+    <div className="sticky top-3 flex min-w-0 flex-col gap-3">
       <Card title="Summary">
         <dl className="flex flex-col gap-1.5">
           {lines(form).map(([label, text]) => (
@@ -79,11 +65,11 @@ export function Summary({ form, onCreateOnly }: { form: VmCreateForm; onCreateOn
       )}
       <DryRun request={form.busy || form.refusal ? null : form.request} />
       <FormError error={form.refusal} />
-      <div className="flex flex-col gap-2">
-        <Button type="submit" size="lg" variant="primary" icon={<Play />} busy={form.busy}>
+      <div className="grid grid-cols-2 gap-2">
+        <Button className="col-span-2" type="submit" size="lg" variant="primary" icon={<Play />} busy={form.busy}>
           Create and start
         </Button>
-        <Button size="lg" busy={form.busy} onClick={onCreateOnly}>
+        <Button busy={form.busy} onClick={onCreateOnly}>
           Create only
         </Button>
         <CopyAs />

@@ -5,14 +5,15 @@ import { Form } from '../../../forms/Form.tsx'
 import { EmptyState } from '../../../ui/EmptyState.tsx'
 import { PageHeader } from '../../../ui/PageHeader.tsx'
 import { paths } from '../../../util/paths.ts'
+import { UploadButton } from '../../images/uploads/UploadButton.tsx'
 import { AdvancedSection } from './AdvancedSection.tsx'
 import { BootSection } from './BootSection.tsx'
 import { CloudInitSection } from './CloudInitSection.tsx'
 import { CreateProgress } from './CreateProgress.tsx'
 import { DiskSection } from './DiskSection.tsx'
+import { FromTemplate } from './FromTemplate.tsx'
 import { GeneralSection } from './GeneralSection.tsx'
 import { NetworkSection } from './NetworkSection.tsx'
-import { PurposeSection } from './PurposeSection.tsx'
 import { SizeSection } from './SizeSection.tsx'
 import { Summary } from './Summary.tsx'
 import { useVmCreate } from './useVmCreate.ts'
@@ -39,22 +40,29 @@ export function VmCreatePage() {
 
   return (
     <>
-      <PageHeader title="Create virtual machine" />
+      <PageHeader
+        title="Create virtual machine"
+        actions={
+          <>
+            <FromTemplate />
+            <UploadButton label="Upload image" />
+          </>
+        }
+      />
       <Form
         submit={{ isPending: form.busy, error: form.refusal }}
         noValidate
         onSubmit={() => form.submit(true)}
-        className="grid items-start gap-5 border-t p-5 lg:grid-cols-[minmax(0,44rem)_16rem] xl:grid-cols-[minmax(0,44rem)_20rem]"
+        className="grid items-start gap-5 border-t px-5 py-3 lg:grid-cols-[minmax(0,44rem)_16rem] xl:grid-cols-[minmax(0,44rem)_20rem]"
       >
-        <div className="flex min-w-0 flex-col gap-4">
+        <div className="flex min-w-0 flex-col gap-2.5">
           <GeneralSection form={form} />
           <BootSection form={form} />
-          <CloudInitSection form={form} />
-          <WindowsSection form={form} />
-          <PurposeSection form={form} />
           <SizeSection form={form} />
           <DiskSection form={form} />
           <NetworkSection form={form} />
+          <CloudInitSection form={form} />
+          <WindowsSection form={form} />
           <AdvancedSection form={form} />
         </div>
         <Summary form={form} onCreateOnly={() => form.submit(false)} />

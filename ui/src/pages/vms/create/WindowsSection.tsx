@@ -4,7 +4,6 @@ import {
   WINDOWS_VERSIONS,
   type WindowsVersion,
 } from '../../../../../mgmt/src/model/guest/windows.rules.ts'
-import { Card } from '../../../ui/Card.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
@@ -25,43 +24,41 @@ export function WindowsSection({ form }: { form: VmCreateForm }) {
   const { windows } = draft
   const change = (values: Partial<InstallationDraft>) => dispatch({ type: 'windows', values })
   return (
-    <Card title="Windows Setup">
-      <div className="flex flex-col gap-4">
-        <Switch
-          label="Install unattended (preview)"
-          hint="Answers the questions of Setup, accepts Microsoft’s licence terms, and installs the drivers and the guest agent from the driver CD. Not yet tested with a real Windows."
-          checked={windows.isOn}
-          onChange={isOn => change({ isOn })}
-        />
-        {windows.isOn && (
-          <>
-            <div className="grid gap-4 sm:grid-cols-2">
-              <Field label="Version" error={windowsErrors.version} hint="Must match the ISO.">
-                <Select
-                  options={VERSIONS}
-                  value={windows.version}
-                  onChange={version => change({ version, edition: defaultEdition(version) })}
-                />
-              </Field>
-              <Field label="Edition">
-                <Select
-                  key={windows.version}
-                  options={editionsOf(windows.version)}
-                  value={windows.edition}
-                  onChange={edition => change({ edition })}
-                />
-              </Field>
-            </div>
-            <WindowsFields
-              draft={windows}
-              onChange={change}
-              errors={windowsErrors}
-              vmName={draft.name}
-              adapters={draft.nics.length}
-            />
-          </>
-        )}
-      </div>
-    </Card>
+    <div className="flex flex-col gap-3 border-t pt-3">
+      <Switch
+        label="Install unattended (preview)"
+        hint="Answers the questions of Setup, accepts Microsoft’s licence terms, and installs the drivers and the guest agent from the driver CD. Not yet tested with a real Windows."
+        checked={windows.isOn}
+        onChange={isOn => change({ isOn })}
+      />
+      {windows.isOn && (
+        <>
+          <div className="grid gap-4 sm:grid-cols-2">
+            <Field label="Version" error={windowsErrors.version} hint="Must match the ISO.">
+              <Select
+                options={VERSIONS}
+                value={windows.version}
+                onChange={version => change({ version, edition: defaultEdition(version) })}
+              />
+            </Field>
+            <Field label="Edition">
+              <Select
+                key={windows.version}
+                options={editionsOf(windows.version)}
+                value={windows.edition}
+                onChange={edition => change({ edition })}
+              />
+            </Field>
+          </div>
+          <WindowsFields
+            draft={windows}
+            onChange={change}
+            errors={windowsErrors}
+            vmName={draft.name}
+            adapters={draft.nics.length}
+          />
+        </>
+      )}
+    </div>
   )
 }

@@ -1,12 +1,13 @@
-import { Disc3, HardDrive } from 'lucide-react'
+import { Disc3, HardDrive, SquareDashed } from 'lucide-react'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
+import type { BootSource } from './draft.ts'
 import type { VmCreateForm } from './useVmCreate.ts'
 
 const RECENT = 3
 
-/** The operating systems that take one click: the catalogue of cloud images, and the newest images here. */
-export function SystemTiles({ form }: { form: VmCreateForm }) {
-  const { dispatch, images = [], catalogue = [], cloudImage, image } = form
+/** What a VM can boot from: the catalogue of cloud images, the newest images here, and the kinds of media. */
+export function BootTiles({ form }: { form: VmCreateForm }) {
+  const { draft, dispatch, images = [], catalogue = [], cloudImage, image } = form
   const recent = images.toSorted((a, b) => b.createdAt.localeCompare(a.createdAt)).slice(0, RECENT)
   const choose = (value: string) => {
     const chosen = recent.find(({ id }) => id === value)
@@ -44,6 +45,32 @@ export function SystemTiles({ form }: { form: VmCreateForm }) {
           onChange={choose}
         />
       )}
+      <RadioCards<BootSource>
+        label="Your own media"
+        columns={3}
+        value={cloudImage ? null : draft.source}
+        onChange={source => dispatch({ type: 'set', values: { source, cloudImage: null } })}
+        cards={[
+          {
+            value: 'iso',
+            label: 'ISO',
+            icon: <Disc3 />,
+            description: 'Install an operating system from a CD/DVD image.',
+          },
+          {
+            value: 'image',
+            label: 'Disk image',
+            icon: <HardDrive />,
+            description: 'Copy a ready-to-run disk image.',
+          },
+          {
+            value: 'blank',
+            label: 'No media',
+            icon: <SquareDashed />,
+            description: 'An empty disk; boot from the network.',
+          },
+        ]}
+      />
     </>
   )
 }
