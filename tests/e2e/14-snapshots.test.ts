@@ -54,6 +54,20 @@ it('a schedule is set in the browser, and removed', async () => {
   expect((await schedule()).config).toBeNull()
 })
 
+it('a shared schedule that takes snapshots of the VM is shown, and edited, in the same place', async () => {
+  const { page } = at.visitor
+  const [vm] = await vms()
+  const schedule = { every: 'once', date: '2099-01-01' }
+  await at.api.post('/api/v1/schedules', { name: 'audit', action: 'snapshot', vmIds: [vm?.id], schedule })
+  const card = page.getByRole('region', { name: 'Schedules' })
+  await card.getByRole('button', { name: 'Edit audit' }).click()
+  await page.getByRole('dialog').getByLabel('Snapshots to keep').fill('3')
+  await page.getByRole('dialog').getByRole('button', { name: 'Save' }).click()
+  await card.getByText(/the last 3 are kept/).waitFor()
+  expect(await card.textContent()).not.toContain('No schedule')
+  await at.visitor.screenshot('shared snapshot schedule')
+})
+
 it('a VM is cloned in the browser', async () => {
   const { page } = at.visitor
   await page.getByRole('button', { name: 'Actions', exact: true }).click()

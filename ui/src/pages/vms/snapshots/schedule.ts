@@ -1,4 +1,4 @@
-import type { SnapshotSchedule } from '../../../../../mgmt/api-types.ts'
+import type { SnapshotSchedule, VmSchedule } from '../../../../../mgmt/api-types.ts'
 import { ownZone, scheduleText } from '../../../components/schedule.ts'
 
 export const newSchedule = (): SnapshotSchedule => ({
@@ -12,7 +12,9 @@ export const newSchedule = (): SnapshotSchedule => ({
 })
 
 /** "Every day at 02:00 (Europe/Berlin), the last 7 are kept" */
-export function describeSchedule({ every, time, weekday, timeZone, keep }: SnapshotSchedule): string {
-  const kept = keep === 1 ? 'the last one is kept' : `the last ${keep} are kept`
-  return `${scheduleText({ every, time, timeZone, weekdays: [weekday] })}, ${kept}`
+export function describeSharedSchedule({ schedule, keep }: Pick<VmSchedule['config'], 'schedule' | 'keep'>): string {
+  return `${scheduleText(schedule)}, ${keep === 1 ? 'the last one is kept' : `the last ${keep} are kept`}`
 }
+
+export const describeSchedule = ({ every, time, weekday, timeZone, keep }: SnapshotSchedule): string =>
+  describeSharedSchedule({ schedule: { every, time, timeZone, weekdays: [weekday] }, keep })
