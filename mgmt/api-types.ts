@@ -4781,6 +4781,8 @@ export type PendingChange = {
   now: string
   /** what it has after a restart */
   next: string
+  /** present for up to a minute while the guest resizes its memory, which needs no restart if it succeeds */
+  underWay?: true | undefined
 }
 
 export type PersonalTokenCreate = {

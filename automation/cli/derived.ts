@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander'
 import type { Cluster } from '../../mgmt/api-types.ts'
+import { isOnlyUnderWay } from '../../mgmt/src/vms/hardware/under-way.rules.ts'
 import { hasCode } from '../client/errors.ts'
 import { type CommandSpec, nameFieldOf } from '../commands/derive.ts'
 import { isValues, keepCurrent, UsageError, type Values, valueAt } from '../commands/values.ts'
@@ -107,7 +108,12 @@ async function change(session: Session, call: Call, subject: string): Promise<vo
     )
   } else if (isEcho || result === undefined || spec.id in VERDICTS)
     say(`${subject}: ${query.dryRun ? 'would succeed' : 'done'}`)
-  if (valueAt(result, ['state', 'restartRequired'])) say('Some changes take effect when the VM is rebooted.')
+  if (valueAt(result, ['state', 'restartRequired']))
+    say(
+      isOnlyUnderWay(valueAt(result, ['state']) ?? {})
+        ? 'The guest is resizing its memory.'
+        : 'Some changes take effect when the VM is rebooted.',
+    )
 }
 
 async function perform(session: Session, call: Call, subject: string): Promise<void> {

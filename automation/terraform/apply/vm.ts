@@ -1,3 +1,4 @@
+import { isOnlyUnderWay } from '../../../mgmt/src/vms/hardware/under-way.rules.ts'
 import { isValues, itemsOf, type Values, valuesOf } from '../../resources/model.ts'
 import { awaitsAddress } from '../plan/addresses.ts'
 import { carriesSecret, same } from '../plan/compare.ts'
@@ -35,6 +36,8 @@ const needsRestart = (vm: Values): boolean => vm.power === 'running' && valuesOf
 /** Starts or restarts a VM after its changes. */
 async function activate(job: Job, wanted: Values, starts: boolean): Promise<void> {
   const { api, address } = job
+  while (isOnlyUnderWay(valuesOf((await readExisting(api, address)).state)))
+    await api.pause(`${wanted.name} to resize its memory`)
   const isStale = needsRestart(await readExisting(api, address))
   const restarts = isStale && wanted.restartIfRequired
   if (restarts) await setPower(job, 'off', wanted.forceStop)

@@ -14,6 +14,7 @@ import { serialOf } from './devices/serial.rules.ts'
 import { hardwareOf } from './domain-xml/spec.ts'
 import { addressesOfVm } from './guest/addresses.rules.ts'
 import { describeDrift, pendingChanges } from './hardware/hardware.ts'
+import { withUnderWay } from './hardware/under-way.rules.ts'
 import { withEffectiveValues } from './hardware/vm.settings.ts'
 import { withCurrentDefaults } from './vlans/open-ports.rules.ts'
 import type { ObservedVm, VmSpec } from './vm.driver.ts'
@@ -103,8 +104,13 @@ function problemOf(record: StoredVm, around: ViewContext): string | null {
     : `It was changed outside of LimiQuantix: ${drift}. The next start restores its configuration.`
 }
 
-const pendingOf = (observed: ObservedVm | undefined) =>
-  observed?.restartRequired && observed.live !== null ? pendingChanges(observed.live, observed.hardware) : []
+function pendingOf({ updatedAt }: StoredVm, { observed, hasPendingEdit }: ViewContext): VmState['pending'] {
+  const edits = hasPendingEdit ? [PENDING_EDIT] : []
+  if (!observed?.restartRequired || observed.live === null) return edits
+  const { live, hardware } = observed
+  const resize = { live, wantedMiB: hardware.memoryMiB, msSinceEdit: Date.now() - Date.parse(updatedAt) }
+  return [...withUnderWay(pendingChanges(live, hardware), resize), ...edits]
+}
 
 function shownDisk({ controller, ...disk }: VmDisk, { observed, volumeOf }: ConfigContext): VmShownDisk {
   const limits = withoutCeiling(disk.limits ?? observed?.hardware.disks.find(({ id }) => id === disk.id)?.limits ?? {})
@@ -202,7 +208,7 @@ export function viewOf(record: StoredVm, around: ViewContext): Vm {
       problem: problemOf(record, around),
       ...(around.startLock && { startLock: around.startLock }),
       restartRequired: Boolean(around.observed?.restartRequired || around.hasPendingEdit),
-      pending: around.hasPendingEdit ? [...pendingOf(around.observed), PENDING_EDIT] : pendingOf(around.observed),
+      pending: pendingOf(record, around),
     },
     ...inProjectOf(record),
     createdAt: record.createdAt,

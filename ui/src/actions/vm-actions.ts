@@ -97,7 +97,8 @@ const POWER = {
     done: 'Rebooting',
     question: what => ({
       title: `Reboot ${what}?`,
-      message: 'The guest is asked to reboot. Its services are unavailable in the meantime.',
+      message:
+        'The guest is asked to reboot. If changes are pending, it shuts down and starts again with them. Its services are unavailable in the meantime.',
     }),
     selection: 'menu',
   },

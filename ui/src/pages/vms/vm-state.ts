@@ -1,5 +1,6 @@
-import type { PowerState, Vm } from '../../../../mgmt/api-types.ts'
+import type { PendingChange, PowerState, Vm } from '../../../../mgmt/api-types.ts'
 import { OPTION_NAMES } from '../../../../mgmt/src/vms/hardware/hardware.rules.ts'
+import { isOnlyUnderWay } from '../../../../mgmt/src/vms/hardware/under-way.rules.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 export const POWER_LABELS: Record<PowerState, string> = {
@@ -47,3 +48,9 @@ export function clipboardOf({ config, state }: Pick<Vm, 'config' | 'state'>): 's
   if (!config.clipboard) return 'off'
   return state.pending.some(({ name }) => name === OPTION_NAMES.clipboard) ? 'after-restart' : 'shared'
 }
+
+export const pendingText = ({ now, next, underWay }: PendingChange): string =>
+  underWay ? `${now} now, changing to ${next}` : `${now} now, ${next} after the restart`
+
+export const pendingTitle = ({ state }: Pick<Vm, 'state'>): string =>
+  isOnlyUnderWay(state) ? 'Resizing memory' : 'Restart to apply changes'

@@ -25,6 +25,11 @@ def needs_restart(vm: Values) -> bool:
     return state["power"] == "running" and bool(state["restartRequired"] or seeded_at > (state["startedAt"] or "~"))
 
 
+def is_only_resizing(vm: Values) -> bool:
+    pending = vm["state"]["pending"]
+    return bool(pending) and all(change.get("underWay") for change in pending)
+
+
 class Vms(Manager):
     is_new = False
     has_other_user_data = False
@@ -212,6 +217,8 @@ class Vms(Manager):
         if plan:
             self.apply_plan(path, plan, "cloudInit" in keys)
         super().update(item, [field for field in changes if field["key"] == "hostId"])
+        while is_only_resizing(self.api.get(path)):
+            self.api.pause(f"{item['name']} is resizing its memory", 1)
         if needs_restart(self.api.get(path)):
             if self.wanted.get("restartIfRequired"):
                 self.set_power(path, "off")
