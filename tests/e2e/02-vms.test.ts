@@ -88,7 +88,9 @@ describe('a virtual machine from beginning to end', () => {
 
   it('has a serial console that shows typed text', async () => {
     const { page } = at.visitor
-    await page.goto(`/vms/${(await vm())?.id}?tab=serial`)
+    await page.goto(`/vms/${(await vm())?.id}?tab=console`)
+    await page.getByRole('button', { name: 'Serial', exact: true }).click()
+    await page.getByRole('region', { name: /^Serial terminal/ }).waitFor()
     await page.getByText(/^Connected/).waitFor()
     await page.keyboard.type('hello-serial')
     await page.keyboard.press('Enter')
@@ -127,7 +129,8 @@ describe('a virtual machine from beginning to end', () => {
 
   it('shows its tasks with their results', async () => {
     const { page } = at.visitor
-    await page.getByRole('tab', { name: 'Tasks' }).click()
+    expect(await page.getByRole('tab').count()).toBeLessThanOrEqual(8)
+    await page.getByRole('tab', { name: 'Timeline' }).click()
     await page.getByRole('tabpanel').getByText(/web-1/).first().waitFor()
     await page.getByRole('button', { name: /^Tasks/ }).click()
     await page.getByRole('region', { name: /tasks/i }).getByText(/web-1/).first().waitFor()

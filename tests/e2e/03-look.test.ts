@@ -81,7 +81,7 @@ describe('every page', () => {
       expect(await visitor.findingsInBothThemes()).toEqual([])
     })
 
-    it.each(['summary', 'console', 'serial', 'hardware', 'settings', 'tasks'])(
+    it.each(['summary', 'console', 'serial', 'hardware', 'settings', 'timeline'])(
       'the tab %s of a VM is accessible',
       async tab => {
         const { items } = await at.api.get<{ items: { id: string; name: string; state: { power: string } }[] }>(

@@ -60,8 +60,8 @@ export function ConsoleFrame({ label, status, onRetry, screen, tools, screenClas
     focusConsole()
   }
   return (
-    <div onClickCapture={returnKeys} data-full={full || undefined} className="flex min-h-0 flex-1 flex-col">
-      <div className="flex min-h-11 shrink-0 flex-wrap items-center gap-1.5 border-b px-5 py-1.5 max-sm:gap-0 max-sm:pr-0.5 max-sm:pl-3">
+    <div onClickCapture={returnKeys} data-full={full || undefined} className="@container flex min-h-0 flex-1 flex-col">
+      <div className="flex min-h-11 shrink-0 flex-wrap items-center gap-1.5 border-b px-5 py-1.5 @max-[40rem]:gap-0.5 @max-[40rem]:pr-0.5 @max-[40rem]:pl-3">
         <span role="status" className="mr-auto inline-flex items-center gap-1.5 text-xs text-ink-2">
           {status === 'connected' || status === 'ended' ? (
             <span aria-hidden className={cx('size-2 rounded-full', status === 'ended' ? 'bg-ink-3' : 'bg-ok')} />
@@ -70,7 +70,9 @@ export function ConsoleFrame({ label, status, onRetry, screen, tools, screenClas
           )}
           {STATUS_TEXT[status]}
           {status === 'connected' && (
-            <span className="text-ink-3 pointer-coarse:hidden max-md:hidden">· Ctrl+Alt releases the keyboard</span>
+            <span className="text-ink-3 pointer-coarse:hidden @max-[54rem]:hidden">
+              · Ctrl+Alt releases the keyboard
+            </span>
           )}
         </span>
         {tools}

@@ -1,12 +1,15 @@
 import { Eraser } from 'lucide-react'
-import { useCallback, useRef } from 'react'
+import { type ReactNode, useCallback, useRef } from 'react'
 import { IconButton } from '../../ui/IconButton.tsx'
 import { ConsoleFrame } from './ConsoleFrame.tsx'
 import { consoleUrl, type LinkEvents, useConsoleLink } from './useConsoleLink.ts'
 import { useTerminal } from './useTerminal.ts'
 
+/** `children` are further buttons of the toolbar. */
+export type SerialProps = { vmId: string; vmName: string; children?: ReactNode }
+
 /** Terminal for a VM's serial port. Large: load it through `SerialConsole`. */
-export default function SerialTerminal({ vmId, vmName }: { vmId: string; vmName: string }) {
+export default function SerialTerminal({ vmId, vmName, children }: SerialProps) {
   const screen = useRef<HTMLDivElement>(null)
   const socket = useRef<WebSocket | null>(null)
   const encoder = useRef(new TextEncoder())
@@ -40,7 +43,12 @@ export default function SerialTerminal({ vmId, vmName }: { vmId: string; vmName:
       onRetry={retryNow}
       screen={screen}
       screenClass="p-2"
-      tools={<IconButton label="Clear" icon={<Eraser />} onClick={() => terminal.current?.clear()} />}
+      tools={
+        <>
+          {children}
+          <IconButton label="Clear" icon={<Eraser />} onClick={() => terminal.current?.clear()} />
+        </>
+      }
     />
   )
 }

@@ -2,7 +2,7 @@ import type { GrantScope } from '../../api/access-queries.ts'
 import { EffectiveAccessCard } from './EffectiveAccessCard.tsx'
 import { GrantsCard } from './GrantsCard.tsx'
 
-/** The tab of a project or a VM. */
+/** Who may use a project or a VM. */
 export const ScopePermissions = ({ scope }: { scope: GrantScope }) => (
   <div className="flex flex-col gap-4 p-5">
     <GrantsCard scope={scope} />

@@ -15,17 +15,17 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { paths } from '../../util/paths.ts'
 import { VmBackupsTab } from '../backups/VmBackups.tsx'
-import { ScopePermissions } from '../permissions/ScopePermissions.tsx'
 import { ObjectTimeline } from '../timeline/ObjectTimeline.tsx'
 import { useFolderCrumbs } from './folders/useFolders.ts'
 import { HardwareTab } from './hardware/HardwareTab.tsx'
 import { SnapshotsTab } from './snapshots/SnapshotsTab.tsx'
-import { ConsoleTab, SerialTab } from './tabs/ConsoleTab.tsx'
+import { ConsoleSwitch, ConsoleTab, SerialTab } from './tabs/ConsoleTab.tsx'
 import { GuestTab } from './tabs/GuestTab.tsx'
 import { SettingsTab } from './tabs/SettingsTab.tsx'
 import { SummaryTab } from './tabs/SummaryTab.tsx'
 import { TasksTab } from './tabs/TasksTab.tsx'
 import { VmStatus } from './VmStatus.tsx'
+import { pendingTitle } from './vm-state.ts'
 
 /** A VM with all of its tabs, which are part of the URL. */
 export function VmPage() {
@@ -69,27 +69,29 @@ function HeaderActions({ vm, onConsole }: { vm: Vm; onConsole: () => void }) {
   )
 }
 
+/** What the URL can name besides a tab, and the tab that shows it. */
+const TAB_OF_PART: Record<string, string> = { serial: 'console', tasks: 'timeline', permissions: 'settings' }
+
 function VmView({ vm }: { vm: Tagged<Vm> }) {
   usePageActions<Vm>(VM_ACTIONS, vm)
-  const [tab, setTab] = useSearchParam('tab', 'summary')
-  const isHidden: Record<string, boolean> = {
-    backups: useDenied('backups:read') !== null,
-    timeline: !useMayEverywhere('tasks:read'),
-    permissions: !useMayEverywhere('settings:read'),
-  }
+  const [part, setTab] = useSearchParam('tab', 'summary')
+  const tab = TAB_OF_PART[part] ?? part
+  const seesBackups = useDenied('backups:read') === null
+  const seesTimeline = useMayEverywhere('tasks:read')
+  const switchConsole = <ConsoleSwitch isSerial={part === 'serial'} onChange={setTab} />
+  const Console = part === 'serial' ? SerialTab : ConsoleTab
   const tabs = [
     { id: 'summary', label: 'Summary', content: <SummaryTab vm={vm} onConsole={() => setTab('console')} /> },
-    { id: 'console', label: 'Console', content: <ConsoleTab vm={vm} /> },
-    { id: 'serial', label: 'Serial', content: <SerialTab vm={vm} /> },
+    { id: 'console', label: 'Console', content: <Console vm={vm} switchConsole={switchConsole} /> },
     { id: 'hardware', label: 'Hardware', content: <HardwareTab vm={vm} /> },
     { id: 'snapshots', label: 'Snapshots', content: <SnapshotsTab vm={vm} /> },
     { id: 'backups', label: 'Backups', content: <VmBackupsTab vmId={vm.id} /> },
     { id: 'guest', label: 'Guest', content: <GuestTab vm={vm} /> },
-    { id: 'tasks', label: 'Tasks', content: <TasksTab vm={vm} /> },
-    { id: 'timeline', label: 'Timeline', content: <ObjectTimeline object={vm.id} /> },
-    { id: 'permissions', label: 'Permissions', content: <ScopePermissions scope={{ vmId: vm.id }} /> },
+    seesTimeline
+      ? { id: 'timeline', label: 'Timeline', content: <ObjectTimeline object={vm.id} /> }
+      : { id: 'timeline', label: 'Tasks', content: <TasksTab vm={vm} /> },
     { id: 'settings', label: 'Settings', content: <SettingsTab vm={vm} /> },
-  ].filter(({ id }) => !isHidden[id])
+  ].filter(({ id }) => seesBackups || id !== 'backups')
   return (
     <>
       <PageHeader
@@ -97,7 +99,7 @@ function VmView({ vm }: { vm: Tagged<Vm> }) {
         meta={
           <>
             <VmStatus vm={vm} />
-            {vm.state.restartRequired && <Badge tone="warn">Restart to apply changes</Badge>}
+            {vm.state.restartRequired && <Badge tone="warn">{pendingTitle(vm)}</Badge>}
           </>
         }
         actions={<HeaderActions vm={vm} onConsole={() => setTab('console')} />}

@@ -1,4 +1,4 @@
-import { ClipboardPaste, MonitorOff, Wrench } from 'lucide-react'
+import { ClipboardPaste, Monitor, MonitorOff, SquareTerminal, Wrench } from 'lucide-react'
 import { type ReactNode, useRef, useState } from 'react'
 import { flushSync } from 'react-dom'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
@@ -49,8 +49,22 @@ function WhenOn({ vm, whenOff, children }: { vm: Vm; whenOff?: ReactNode; childr
   )
 }
 
+/** Changes between the two consoles of a VM. */
+export function ConsoleSwitch({ isSerial, onChange }: { isSerial: boolean; onChange: (part: string) => void }) {
+  return (
+    <Button
+      icon={isSerial ? <Monitor /> : <SquareTerminal />}
+      onClick={() => onChange(isSerial ? 'console' : 'serial')}
+    >
+      <span className="@max-[40rem]:sr-only">{isSerial ? 'Screen' : 'Serial'}</span>
+    </Button>
+  )
+}
+
+type Props = { vm: Tagged<Vm>; switchConsole?: ReactNode; inOwnWindow?: boolean }
+
 /** The VM's screen. In a window of its own it does not offer another one. */
-export function ConsoleTab({ vm, inOwnWindow = false }: { vm: Tagged<Vm>; inOwnWindow?: boolean }) {
+export function ConsoleTab({ vm, switchConsole, inOwnWindow = false }: Props) {
   const [showsTools, setShowsTools] = useState(inOwnWindow)
   const [input, setInput] = useState<GuestInput | null>(null)
   const field = useRef<HTMLTextAreaElement>(null)
@@ -61,7 +75,7 @@ export function ConsoleTab({ vm, inOwnWindow = false }: { vm: Tagged<Vm>; inOwnW
   }
   const toggle = (
     <Button icon={<Wrench />} aria-expanded={showsTools} onClick={() => setShowsTools(!showsTools)}>
-      Tools
+      <span className="@max-[40rem]:sr-only">Tools</span>
     </Button>
   )
   const tools = (
@@ -72,7 +86,15 @@ export function ConsoleTab({ vm, inOwnWindow = false }: { vm: Tagged<Vm>; inOwnW
   return (
     <ConsoleLayout panel={showsTools && tools}>
       <FirstLogin vmId={vm.id} />
-      <WhenOn vm={vm} whenOff={toggle}>
+      <WhenOn
+        vm={vm}
+        whenOff={
+          <>
+            {toggle}
+            {switchConsole}
+          </>
+        }
+      >
         <VncConsole
           vmId={vm.id}
           vmName={vm.name}
@@ -83,6 +105,7 @@ export function ConsoleTab({ vm, inOwnWindow = false }: { vm: Tagged<Vm>; inOwnW
         >
           <IconButton label="Type text into the VM" icon={<ClipboardPaste />} onClick={enterText} />
           {toggle}
+          {switchConsole}
         </VncConsole>
       </WhenOn>
     </ConsoleLayout>
@@ -90,12 +113,14 @@ export function ConsoleTab({ vm, inOwnWindow = false }: { vm: Tagged<Vm>; inOwnW
 }
 
 /** The VM's serial port. */
-export function SerialTab({ vm }: { vm: Vm }) {
+export function SerialTab({ vm, switchConsole }: Props) {
   return (
     <ConsoleLayout>
       <FirstLogin vmId={vm.id} />
-      <WhenOn vm={vm}>
-        <SerialConsole vmId={vm.id} vmName={vm.name} />
+      <WhenOn vm={vm} whenOff={switchConsole}>
+        <SerialConsole vmId={vm.id} vmName={vm.name}>
+          {switchConsole}
+        </SerialConsole>
       </WhenOn>
     </ConsoleLayout>
   )

@@ -1,18 +1,18 @@
 import { useQuery } from '@tanstack/react-query'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
-import { useDenied } from '../../../api/can.ts'
+import { useDenied, useMayEverywhere } from '../../../api/can.ts'
 import { queries } from '../../../api/queries.ts'
 import { CardForm } from '../../../forms/CardForm.tsx'
 import { useForm } from '../../../forms/useForm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { takenNames } from '../../names.ts'
+import { ScopePermissions } from '../../permissions/ScopePermissions.tsx'
 import { changesOf, settingsIssues, settingsOf } from '../settings.ts'
 import { vmApi } from '../vm-api.ts'
 import { SettingsForm } from './SettingsForm.tsx'
 
-/** The settings of a VM that are not hardware. */
-export function SettingsTab({ vm }: { vm: Vm }) {
+function SettingsCard({ vm }: { vm: Vm }) {
   const denied = useDenied('vms:write')
   const form = useForm({
     resource: vm,
@@ -31,7 +31,7 @@ export function SettingsTab({ vm }: { vm: Vm }) {
       action="Save changes"
       reason={reason}
       secondary={form.isChanged && <Button onClick={form.discard}>Discard</Button>}
-      className="m-5 max-w-170"
+      className="mx-5 mt-5 max-w-170 last:mb-5"
     >
       <SettingsForm
         draft={form.draft}
@@ -41,5 +41,16 @@ export function SettingsTab({ vm }: { vm: Vm }) {
         locked={{ all: denied, name: denied ?? whyNot('rename', vm) ?? null }}
       />
     </CardForm>
+  )
+}
+
+/** The settings of a VM that are not hardware, and who may use it. */
+export function SettingsTab({ vm }: { vm: Vm }) {
+  const seesGrants = useMayEverywhere('settings:read')
+  return (
+    <>
+      <SettingsCard vm={vm} />
+      {seesGrants && <ScopePermissions scope={{ vmId: vm.id }} />}
+    </>
   )
 }

@@ -5,7 +5,7 @@ import { QueryState } from '../../../components/QueryState.tsx'
 import { TaskRow } from '../../../components/TaskRow.tsx'
 import { EmptyState } from '../../../ui/EmptyState.tsx'
 
-/** The tasks of this VM, the newest first. */
+/** The tasks of this VM, the newest first, for those who may not read the timeline. */
 export function TasksTab({ vm }: { vm: Vm }) {
   const query = useQuery(queries.tasks({ target: vm.id }))
   return (
