@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { Vm } from '../model/vms/vm.schema.ts'
 import { type ApiClient, apiClient } from '../testing/api-client.ts'
@@ -152,6 +152,13 @@ describe('entries', () => {
     expect(await asked('run', { command: 'mysql --password=secret' })).toEqual(['program mysql'])
     expect(await asked('run', { command: 'PASSWORD=secret mysql' })).toEqual([])
     expect(await asked('set-password', { user: 'ada', password: PASSWORD })).toEqual(['user ada'])
+  })
+
+  it('do not call a command refused that outlasts its timeout', async () => {
+    const { driver } = bravo.deps.features.vms.service.backups.context
+    using _agent = vi.spyOn(driver, 'askAgent').mockResolvedValue({ pid: 1, exited: false })
+    const entry = await change('POST', '/vms/shop-1/guest/actions/run', { command: ['sleep', '9'], timeoutSeconds: 1 })
+    expect(entry).toMatchObject({ status: 'failed', message: expect.stringContaining('continues in the guest') })
   })
 
   it('about a volume are also in the timeline of its VM', async () => {

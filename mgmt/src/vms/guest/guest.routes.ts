@@ -3,7 +3,8 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
 import { BYTES } from '../../core/api/stream-body.ts'
-import { GUEST_LIMITS } from './guest.rules.ts'
+import { auditAsFailed } from '../../core/http/audit-hook.ts'
+import { GUEST_LIMITS, StillRunning } from './guest.rules.ts'
 import {
   Guest,
   GuestCommand,
@@ -70,7 +71,11 @@ export function guestRoutes(guests: GuestService): Routes {
       members: 'resource',
       audit: 'vm.guest.run',
       idempotent: false,
-      run: ({ id, body }) => guests.run(id, body),
+      run: ({ id, body, request }) =>
+        guests.run(id, body).catch(error => {
+          if (error instanceof StillRunning) auditAsFailed(request)
+          throw error
+        }),
     })
 
     route('POST /vms/:id/guest/actions/set-password', {

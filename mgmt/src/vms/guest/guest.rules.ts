@@ -1,3 +1,4 @@
+import { ApiError } from '../../core/api/errors.ts'
 /** Limits of a single request to a guest agent. */
 export const GUEST_LIMITS = {
   argument: 16_384,
@@ -8,3 +9,6 @@ export const GUEST_LIMITS = {
   output: 262_144,
   fileBytes: 16 * 2 ** 20,
 } as const
+
+/** A command has outlasted its timeout. The guest has not refused it. */
+export class StillRunning extends ApiError {}

@@ -1,8 +1,7 @@
-import { ApiError } from '../../core/api/errors.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
 import { ExecStatus, OsInfo, Pid } from './agent.parse.ts'
 import type { Ask } from './agent.ts'
-import { GUEST_LIMITS } from './guest.rules.ts'
+import { GUEST_LIMITS, StillRunning } from './guest.rules.ts'
 import type { GuestCommand, GuestOutput } from './guest.schema.ts'
 
 const POLL_MS = 200
@@ -26,7 +25,7 @@ export async function runInGuest(ask: Ask, { command, input, timeoutSeconds }: G
   const exitStatus = () => ask('guest-exec-status', ExecStatus, { pid }).then(status => status.exited && status)
   const status = await pollUntil(exitStatus, { everyMs: POLL_MS, forMs: timeoutSeconds * 1000 })
   if (status === undefined)
-    throw new ApiError(
+    throw new StillRunning(
       'illegal_state',
       `The command is still running after ${timeoutSeconds} seconds. It continues in the guest; its output is lost.`,
     )
