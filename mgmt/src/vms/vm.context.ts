@@ -268,7 +268,7 @@ export function createContext(
   }
 
   return {
-    ...vmLocks(core, records, assertState),
+    ...vmLocks(core, records, assertState, id => observer.refresh(id)),
     core,
     records,
     driver,

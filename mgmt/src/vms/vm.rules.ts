@@ -102,3 +102,6 @@ export const START_LOCKS = {
   superseded:
     'It has failed over to another site, and does not start here. To bring it back, reverse the replication there.',
 }
+
+/** The refusal of a driver, when the VM has started, stopped or died since it was checked. */
+export const POWER_CHANGED = 'Not possible: its power state has just changed. Refresh.'

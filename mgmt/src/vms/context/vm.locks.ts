@@ -5,7 +5,8 @@ import { assertOwn } from '../../core/store/own.ts'
 import type { Admission, Hold } from '../../core/tasks/locks.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskControl } from '../../core/tasks/task-engine.ts'
-import { START_LOCKS, VM_RULES, type VmVerb } from '../vm.rules.ts'
+import type { ObservedVm } from '../vm.driver.ts'
+import { POWER_CHANGED, START_LOCKS, VM_RULES, type VmVerb } from '../vm.rules.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
 
 /**
@@ -100,7 +101,16 @@ export function vmLocks(
   core: Core,
   records: Pick<VmRecords, 'find' | 'known'>,
   assertState: (verb: VmVerb, vm: StoredVm) => void,
+  observe: (id: string) => Promise<ObservedVm | undefined>,
 ): VmLocks {
+  /** The hypervisor only says that the VM is not running, also when it has died in the middle of a task. */
+  const explainDeath = (id: string) => async (error: unknown) => {
+    const isGone = error instanceof ApiError && error.message === POWER_CHANGED
+    const vm = isGone ? await observe(id).catch(() => undefined) : undefined
+    if (vm?.power !== 'crashed') throw error
+    throw new ApiError('illegal_state', `The VM has crashed. ${vm.problem ?? ''}`.trim(), { cause: error })
+  }
+
   const ownVm = (id: string): ResourceRef => {
     const record = records.find(id)
     if (record !== undefined) assertOwn(core, record)
@@ -128,7 +138,7 @@ export function vmLocks(
       const targets = [{ ...ownVm(id), name }, ...volumes, ...more]
       return await core.tasks.start(
         { kind, title, targets, requestor: by.name, cancellable, ...admission(id, verbs) },
-        run,
+        task => run(task).catch(explainDeath(id)),
       )
     },
     edit: async (id, verbs, operation, run) => await core.tasks.edit(ownVm(id), operation, run, admission(id, verbs)),

@@ -9,6 +9,7 @@ import { domainParser } from '../domain-xml/parsed.ts'
 import { pendingChanges } from '../hardware/hardware.ts'
 import type { ObservedVm, VmDriver } from '../vm.driver.ts'
 import { kvmFailureOf } from './kvm-failure.ts'
+import { lastWordsOf } from './last-words.ts'
 import { hasIoError, ioErrorOf, powerOf, problemOf } from './messages.ts'
 import { oomKills } from './oom-kills.ts'
 import { NOT_RESPONDING } from './silence.rules.ts'
@@ -75,7 +76,8 @@ export function domainReader(
     const oomKilledAt = await kills.killedAt(id, powerOf(stats))
     if (oomKilledAt !== undefined) return { ...vm, power: 'crashed', problem: OOM_KILLED, oomKilledAt }
     const problem = problemOf(stats, vm.hardware.options.watchdog, pausedFor) ?? (await kvmFailureOf(stats))
-    return { ...vm, power: powerOf(stats), problem, pausedFor }
+    const lastWords = powerOf(stats) === 'crashed' ? await lastWordsOf(stats.name) : ''
+    return { ...vm, power: powerOf(stats), problem: problem && problem + lastWords, pausedFor }
   })
 
   const listDomains = singleReads(() => virsh.listWhenReady())

@@ -3,6 +3,7 @@ import type { PowerState } from '../../model/vms/vm.schema.ts'
 import { StorageNotReady } from '../../storage/not-ready.rules.ts'
 import { VirshError } from '../../system/libvirt/virsh-error.ts'
 import { type DomainStats, numberOf } from '../../system/libvirt/virsh-output.ts'
+import { POWER_CHANGED } from '../vm.rules.ts'
 
 /** virDomainState of libvirt's API. */
 const STATES: Record<number, PowerState> = {
@@ -93,11 +94,7 @@ const EXPLAINED: [RegExp, ConstructorParameters<typeof ApiError>[0], string][] =
     'The host does not have enough free memory. Stop other VMs, or reduce the memory of this one.',
   ],
   [/No space left on device/i, 'no_space', 'The storage of the host is full. Free up space first.'],
-  [
-    /is already (running|active)|domain is not running|is not active/i,
-    'illegal_state',
-    'Not possible: its power state has just changed. Refresh.',
-  ],
+  [/is already (running|active)|domain is not running|is not active/i, 'illegal_state', POWER_CHANGED],
   [
     /already exists with uuid/i,
     'name_taken',

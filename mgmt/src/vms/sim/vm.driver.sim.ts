@@ -10,6 +10,7 @@ import { alias, type Hardware, hardwareOf, uniqueName } from '../domain-xml/spec
 import { pendingChanges } from '../hardware/hardware.ts'
 import type { Layout } from '../layout/layout.schema.ts'
 import type { ObservedVm, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
+import { POWER_CHANGED } from '../vm.rules.ts'
 import { createSimAgent, hasAgent, noAgent } from './agent.ts'
 import { simFailures } from './failures.ts'
 import { simAdjust, withSavedGuest } from './live.ts'
@@ -91,7 +92,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
   }
   const requireRunning = (id: string): SimVm => {
     const vm = need(id)
-    if (!isOn(vm)) throw new ApiError('illegal_state', 'Not possible: its power state has just changed. Refresh.')
+    if (!isOn(vm)) throw new ApiError('illegal_state', POWER_CHANGED)
     return vm
   }
   const setPower = (vm: SimVm, power: PowerState) => {
