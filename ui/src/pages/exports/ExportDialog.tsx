@@ -1,13 +1,16 @@
-import { useQuery, useQueryClient } from '@tanstack/react-query'
+import { useQuery } from '@tanstack/react-query'
 import { Download, Trash2 } from 'lucide-react'
-import { useCallback, useState } from 'react'
+import { useState } from 'react'
 import type { Export, TaskAccepted, Vm, Volume } from '../../../../mgmt/api-types.ts'
 import { omittedFromOva } from '../../../../mgmt/src/vms/ovf/omitted-settings.rules.ts'
 import { api, apiUrl } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
+import { queryClient } from '../../api/query-client.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { TaskProgress } from '../../components/TaskProgress.tsx'
 import { useAction } from '../../components/useAction.ts'
+import { succeeded } from '../../plan/remedies.ts'
+import { showToast } from '../../stores/toast.ts'
 import { Button, buttonClass } from '../../ui/Button.tsx'
 import { IconButton } from '../../ui/IconButton.tsx'
 import { Modal } from '../../ui/Modal.tsx'
@@ -22,6 +25,18 @@ function download(exportId: string): void {
   link.href = contentOf(exportId)
   link.download = ''
   link.click()
+}
+
+/** Outlasts the dialog. A task that fails reports that itself. */
+async function downloadWhenReady(name: string, { taskId, resourceId }: TaskAccepted): Promise<void> {
+  const isReady = await succeeded(taskId).then(
+    () => true,
+    () => false,
+  )
+  if (!isReady || resourceId === undefined) return
+  void queryClient.invalidateQueries({ queryKey: ['exports'] })
+  download(resourceId)
+  showToast({ tone: 'ok', title: `The export of ${name} is ready, and is being downloaded` })
 }
 
 function Row({ made }: { made: Export }) {
@@ -72,7 +87,6 @@ function useExportingHostId({ config, state }: Vm | Volume): string {
 
 /** Exports a VM or a volume, and downloads the file when it is ready. */
 export function ExportDialog({ of, kind, onClose }: Props) {
-  const client = useQueryClient()
   const [begun, setBegun] = useState<TaskAccepted>()
   const [poolId, setPoolId] = useState<string | null>(null)
   const hostId = useExportingHostId(of)
@@ -81,13 +95,11 @@ export function ExportDialog({ of, kind, onClose }: Props) {
     title: `Export ${of.name}`,
     run: () => api('POST', `/${kind}/{id}/actions/export`, { params: { id: of.id }, query: poolId ? { poolId } : {} }),
     refresh: [['tasks']],
-    onSuccess: setBegun,
+    onSuccess(accepted) {
+      setBegun(accepted)
+      void downloadWhenReady(of.name, accepted)
+    },
   })
-  const exportId = begun?.resourceId
-  const onDone = useCallback(() => {
-    void client.invalidateQueries({ queryKey: ['exports'] })
-    if (exportId !== undefined) download(exportId)
-  }, [client, exportId])
   return (
     <Modal
       open
@@ -105,7 +117,8 @@ export function ExportDialog({ of, kind, onClose }: Props) {
     >
       <div className="flex flex-col gap-4">
         <p className="text-xs text-pretty text-ink-3">
-          The host first creates the file, which takes up space in a pool. The download starts when it is ready.
+          The host first creates the file, which takes up space in a pool. The download starts when it is ready, even if
+          you close this dialog.
         </p>
         {'disks' in of.config && (
           <p className="text-xs text-pretty text-ink-3">
@@ -119,7 +132,7 @@ export function ExportDialog({ of, kind, onClose }: Props) {
           value={poolId}
           onChange={setPoolId}
         />
-        {begun && <TaskProgress taskId={begun.taskId} label={`Export of ${of.name}`} onDone={onDone} />}
+        {begun && <TaskProgress taskId={begun.taskId} label={`Export of ${of.name}`} />}
         {made.length > 0 && (
           <ul aria-label="Exports">
             {made.map(each => (
