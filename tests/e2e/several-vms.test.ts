@@ -1,3 +1,4 @@
+import { text } from 'node:stream/consumers'
 import { expect, it } from 'vitest'
 import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
 import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
@@ -120,4 +121,47 @@ it('finds sections of the manual', async () => {
   await search('advanced hardware', /Advanced hardware/)
   await page.getByRole('heading', { name: 'Advanced hardware' }).waitFor()
   expect(new URL(page.url()).pathname).toBe('/help/vm-hardware')
+})
+
+it('splits a pasted list of tags, and saves a tag that is still being typed with one click', async () => {
+  const { page } = at.visitor
+  await page.goto('/vms')
+  await choose('Edit tags…', 'db-1')
+  const dialog = page.getByRole('dialog')
+  const field = dialog.getByLabel('Add', { exact: true })
+  await field.fill('x'.repeat(41))
+  await dialog
+    .getByRole('alert')
+    .getByText(/of 40 characters/)
+    .waitFor()
+  await field.fill('')
+  const clipboardData = await page.evaluateHandle(
+    `(data => (data.setData('text', 'red, SHOP\\nblue'), data))(new DataTransfer())`,
+  )
+  await field.evaluate(
+    (input, data) => input.dispatchEvent(Object.assign(new Event('paste', { bubbles: true }), { clipboardData: data })),
+    clipboardData,
+  )
+  await field.pressSequentially('green, two words')
+  await dialog.getByRole('button', { name: 'Save' }).click()
+  const tags = async () => (await at.api.get<Vm>('/api/v1/vms/db-1')).config.tags
+  await until('they are saved', async () => (await tags()).length > 1)
+  expect(await tags()).toEqual(['shop', 'red', 'blue', 'green', 'two words'])
+})
+
+it('filters the screens by text, and exports tags and folders from a narrow window', async () => {
+  const { page } = at.visitor
+  await page.setViewportSize({ width: 1280, height: 720 })
+  const { id: folderId } = await at.api.post<{ id: string }>('/api/v1/folders', { name: 'Customers' })
+  await at.api.change('PATCH', '/api/v1/vms/db-1', { folderId })
+  await page.goto('/vms?q=db&layout=screens')
+  const screens = page.getByRole('list', { name: 'Screens' }).getByRole('listitem')
+  await screens.first().waitFor()
+  expect(await screens.allTextContents()).toEqual([expect.stringContaining('db-1')])
+  await page.getByRole('button', { name: 'Show as list' }).click()
+  const [file] = await Promise.all([
+    page.waitForEvent('download'),
+    page.getByRole('button', { name: 'Export CSV' }).click(),
+  ])
+  expect(await text(await file.createReadStream())).toContain('"shop, red, blue, green, two words","Customers"')
 })

@@ -4,6 +4,10 @@ const MIN_ID_LENGTH = 8
 const MAC =
   /^(?:[\da-f]{2}-){2}[\da-f-]*$|^[\da-f]{2}-[\da-f]{2}$|^(?:[\da-f]{4}|[\da-f]{6})[.-][\da-f.-]*$|^[\da-f]{12}$/
 
+/** By chance, a MAC or IPv6 address contains one in a few short words, such as "db" or "5". */
+const SHORT_HEX = /^[\da-f]{1,3}$/
+const HEX_ADDRESSES = /(?<!\S)[\da-f]*:[\da-f]*:[\da-f:]*(?!\S)/g
+
 const withColons = (word: string) => word.replace(/[.-]/g, '').replace(/..(?=.)/g, '$&:')
 
 /** The one rule of all searches: a text in lower case, or its id, has to contain each word of `query`. */
@@ -12,10 +16,12 @@ export function matcher(query: string): (text: string, id?: string) => boolean {
     .toLowerCase()
     .split(/\s+/)
     .filter(Boolean)
-    .map(word => ({ word, mac: MAC.test(word) && withColons(word) }))
+    .map(word => ({ word, mac: MAC.test(word) && withColons(word), isShort: SHORT_HEX.test(word) }))
   return (text, id = '') =>
     words.every(
-      ({ word, mac }) =>
-        text.includes(word) || (mac && text.includes(mac)) || (word.length >= MIN_ID_LENGTH && id.includes(word)),
+      ({ word, mac, isShort }) =>
+        (text.includes(word) && (!isShort || text.replace(HEX_ADDRESSES, '').includes(word))) ||
+        (mac && text.includes(mac)) ||
+        (word.length >= MIN_ID_LENGTH && id.includes(word)),
     )
 }

@@ -14,7 +14,7 @@ import { IconButton } from '../ui/IconButton.tsx'
 import { Skeleton } from '../ui/Skeleton.tsx'
 import { saveFile } from '../util/save-file.ts'
 import { type Chooser, ColumnChooser } from './ColumnChooser.tsx'
-import { type Column, minWidthOf, type Sort, tracksOf } from './columns.ts'
+import { type Column, columnsFor, minWidthOf, type Sort, tracksOf } from './columns.ts'
 import { csvOf } from './csv.ts'
 import { TableHead } from './TableHead.tsx'
 import { TableRow } from './TableRow.tsx'
@@ -122,7 +122,10 @@ export function DataTable<T extends object>(props: Props<T>) {
   }
 
   const exportCsv = () => {
-    const text = csvOf(shown, chooser ? columns : props.columns)
+    const text = csvOf(
+      shown,
+      chooser ? columnsFor(props.columns, Number.POSITIVE_INFINITY, chooser.choice) : props.columns,
+    )
     saveFile(new Blob([text], { type: 'text/csv' }), `${label.toLowerCase().replaceAll(' ', '-')}.csv`)
   }
 

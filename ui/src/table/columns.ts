@@ -2,7 +2,7 @@ import type { ReactNode } from 'react'
 import { matcher } from '../search/match.ts'
 import { commonWords } from '../search/words.ts'
 
-const MIN_REM = { sm: 32, md: 40, lg: 48, xl: 60, '2xl': 74, '3xl': 84 } as const
+const MIN_REM = { sm: 32, md: 40, lg: 48, xl: 60, '2xl': 74, '3xl': 84, '4xl': 96 } as const
 
 /** Column and direction of sorting. */
 export type Sort = { id: string; desc: boolean }
@@ -18,7 +18,7 @@ export type Column<Row> = {
   /** CSS width; other columns share the remaining space. */
   width?: string
   align?: 'left' | 'right'
-  /** Omitted when the table is narrower than 32, 40, 48, 60, 74 or 84 rem. */
+  /** Omitted when the table is narrower than 32, 40, 48, 60, 74, 84 or 96 rem. */
   from?: keyof typeof MIN_REM
   /** Hidden until the user chooses it. */
   optional?: boolean

@@ -80,10 +80,7 @@ export function VmsPage() {
         <VmUploads />
       </div>
       {showsScreens ? (
-        <>
-          <div className="flex min-h-11 shrink-0 items-center justify-end px-5 pb-2">{filters}</div>
-          <ScreensView vms={rows} />
-        </>
+        <ScreensView vms={rows} toolbar={filters} />
       ) : (
         <VmTable
           isPartial={!complete}

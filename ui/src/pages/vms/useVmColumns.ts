@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useMemo } from 'react'
 import { projectIdOf } from '../../../../mgmt/src/core/api/project-id.ts'
+import { folderPath } from '../../../../mgmt/src/model/folders/folder.rules.ts'
 import { useProjects } from '../../api/access-queries.ts'
 import { backupQueries } from '../../api/backup-queries.ts'
 import { useDenied, useMayEverywhere } from '../../api/can.ts'
@@ -9,6 +10,7 @@ import { queries } from '../../api/queries.ts'
 import { useStore } from '../../stores/create-store.ts'
 import { storedStore } from '../../stores/stored.ts'
 import type { ColumnChoice } from '../../table/columns.ts'
+import { useFolders } from './folders/useFolders.ts'
 import { LOAD_COLUMNS, vmColumns } from './vm-columns.tsx'
 
 const choiceStore = storedStore<ColumnChoice>('vm-columns', {})
@@ -26,10 +28,12 @@ export function useVmColumns() {
     enabled: seesBackups && choice.lastBackup === true,
   })
   const [projects, seesHosts] = [useProjects(), useMayEverywhere('hosts:read')]
+  const folders = useFolders()
   const columns = useMemo(() => {
     const all = vmColumns({
       loads: new Map(loads.data?.map(load => [load.id, load])),
       sizes: new Map(volumes.data?.map(({ id, config }) => [id, config.sizeBytes])),
+      folderPaths: new Map(folders.map(({ id }) => [id, folderPath(folders, id)])),
       backupTimes: new Map(backups.data?.rows.map(({ id, lastBackupAt }) => [id, lastBackupAt])),
     }).filter(({ id }) => (seesHosts || id !== 'host') && (seesBackups || id !== 'lastBackup'))
     if (projects.length < 2) return all
@@ -43,7 +47,7 @@ export function useVmColumns() {
       from: 'md',
       value: vm => names.get(projectIdOf(vm)) ?? '',
     })
-  }, [loads.data, volumes.data, backups.data, projects, seesHosts, seesBackups])
-  const isLoading = [loads, volumes, backups].some(query => query.isLoading)
+  }, [loads.data, volumes.data, backups.data, folders, projects, seesHosts, seesBackups])
+  const isLoading = [loads, volumes, backups, useQuery(queries.folders())].some(query => query.isLoading)
   return { columns, isLoading, chooser: { choice, onChange: choiceStore.set } }
 }

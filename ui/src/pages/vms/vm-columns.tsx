@@ -1,4 +1,4 @@
-import { ShieldCheck, ShieldOff, TriangleAlert } from 'lucide-react'
+import { Hourglass, ShieldCheck, ShieldOff, TriangleAlert } from 'lucide-react'
 import { formatDuration } from '../../../../automation/commands/text.ts'
 import type { Vm, VmLoad } from '../../../../mgmt/api-types.ts'
 import { GUESTS } from '../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
@@ -20,7 +20,7 @@ import {
 import { ProtectionIcons, protectionsText } from './protections.tsx'
 import { UsageBar } from './UsageBar.tsx'
 import { VmStatus } from './VmStatus.tsx'
-import { isOn, stateView, uptimeSeconds } from './vm-state.ts'
+import { isOn, pendingText, stateView, uptimeSeconds } from './vm-state.ts'
 
 /** Whether high availability protects the VM; nothing while it is off. */
 function Protection({ vm }: { vm: Vm }) {
@@ -37,12 +37,30 @@ function Protection({ vm }: { vm: Vm }) {
   )
 }
 
+const LONG_NAME = 20
+const KEPT_END = 6
+
+/** A long name loses its middle, because numbered clones differ only at the end. */
+function NameLink({ vm: { id, name } }: { vm: Vm }) {
+  const link = { href: paths.vm(id), title: name }
+  if (name.length <= LONG_NAME)
+    return (
+      <Link {...link} className="truncate font-medium hover:underline">
+        {name}
+      </Link>
+    )
+  return (
+    <Link {...link} aria-label={name} className="flex min-w-0 font-medium whitespace-nowrap hover:underline">
+      <span className="truncate">{name.slice(0, -KEPT_END)}</span>
+      {name.slice(-KEPT_END)}
+    </Link>
+  )
+}
+
 function NameCell({ vm }: { vm: Vm }) {
   return (
     <span className="flex min-w-0 items-center gap-1.5">
-      <Link href={paths.vm(vm.id)} title={vm.name} className="truncate font-medium hover:underline">
-        {vm.name}
-      </Link>
+      <NameLink vm={vm} />
       {vm.state.problem && (
         <span title={vm.state.problem} className="shrink-0 text-warn">
           <TriangleAlert aria-hidden className="size-3.5" />
@@ -50,6 +68,19 @@ function NameCell({ vm }: { vm: Vm }) {
         </span>
       )}
       <Protection vm={vm} />
+    </span>
+  )
+}
+
+/** The value of a setting, with a mark while the running guest has another. */
+function Setting({ vm, name, text }: { vm: Vm; name: string; text: string }) {
+  const change = vm.state.pending.find(each => each.name === name)
+  if (change === undefined) return text
+  return (
+    <span title={pendingText(change)} className="inline-flex items-center gap-1 whitespace-nowrap text-warn">
+      <Hourglass aria-hidden className="size-3 shrink-0" />
+      {text}
+      <span className="sr-only">: {pendingText(change)}</span>
     </span>
   )
 }
@@ -95,11 +126,12 @@ export const LOAD_COLUMNS = [
 
 const FIGURE = { width: '7.5rem', align: 'right', search: false, optional: true } as const
 
-/** What columns need besides the VMs: loads and times by the id of the VM, and sizes by that of the volume. */
+/** What columns need besides the VMs: loads and times by the id of the VM, sizes and paths by that of the volume or folder. */
 type Related = {
   loads: ReadonlyMap<string, VmLoad>
   backupTimes: ReadonlyMap<string, string | null>
   sizes: ReadonlyMap<string, number>
+  folderPaths: ReadonlyMap<string, string>
 }
 
 function storageColumns({ sizes, backupTimes }: Related): Column<Vm>[] {
@@ -182,7 +214,14 @@ export const vmColumns = (related: Related): readonly Column<Vm>[] => [
     search: false,
     value: vm => GUESTS[vm.config.guestType].label,
   },
-  { ...FIGURE, id: 'cpus', header: 'CPUs', width: '5rem', value: vm => vm.config.cpus },
+  {
+    ...FIGURE,
+    id: 'cpus',
+    header: 'CPUs',
+    width: '5rem',
+    value: vm => vm.config.cpus,
+    cell: vm => <Setting vm={vm} name="CPUs" text={String(vm.config.cpus)} />,
+  },
   {
     id: 'cpu',
     header: 'CPU',
@@ -207,7 +246,7 @@ export const vmColumns = (related: Related): readonly Column<Vm>[] => [
     search: false,
     unit: 'MiB',
     value: vm => vm.config.memoryMiB,
-    cell: vm => formatMiB(vm.config.memoryMiB),
+    cell: vm => <Setting vm={vm} name="memory" text={formatMiB(vm.config.memoryMiB)} />,
   },
   {
     ...FIGURE,
@@ -262,7 +301,16 @@ export const vmColumns = (related: Related): readonly Column<Vm>[] => [
     from: '2xl',
     fits: true,
     value: vm => vm.config.tags.join(' '),
+    exported: vm => vm.config.tags.join(', '),
     cell: vm => <Tags vm={vm} />,
+  },
+  {
+    id: 'folder',
+    header: 'Folder',
+    width: '10rem',
+    from: '4xl',
+    search: false,
+    value: vm => related.folderPaths.get(vm.config.folderId ?? ''),
   },
   {
     id: 'actions',

@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
 import { type Selection, selectVms } from '../../../../../mgmt/src/backups/jobs/selection.rules.ts'
 import { type InProject, projectIdOf } from '../../../../../mgmt/src/core/api/project-id.ts'
 import { folderPath } from '../../../../../mgmt/src/model/folders/folder.rules.ts'
@@ -31,6 +32,7 @@ const SCOPES = [
 
 export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Props) {
   const folders = useFolders()
+  const [showsAll, setShowsAll] = useState(false)
   const selected = selectVms(value, useQuery(queries.vms()).data ?? [], folders).filter(
     vm => !(onlySome && vm.config.template),
   )
@@ -39,7 +41,7 @@ export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Prop
   const projectOf = (item: InProject) => projects.find(({ id }) => id === projectIdOf(item))?.name
   const inProject = (name: string, item: InProject) => (projects.length < 2 ? name : `${name} (${projectOf(item)})`)
   const names = selected
-    .slice(0, MAX_NAMED)
+    .slice(0, showsAll ? undefined : MAX_NAMED)
     .map(vm => inProject(vm.name, vm))
     .join(', ')
   const labelOf = (id: string) => {
@@ -87,10 +89,16 @@ export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Prop
         value={value.excludedVmIds}
         onChange={ids => onChange({ excludedVmIds: [...ids] })}
       />
-      <p className="text-xs text-ink-2">
+      <p className="text-xs wrap-anywhere text-ink-2">
         {selected.length === 0 ? 'No VM matches yet.' : `Currently ${plural(selected.length, 'VM')}: ${names}`}
-        {selected.length > MAX_NAMED &&
-          `, …${projects.length < 2 ? '' : ` in ${[...new Set(selected.map(projectOf))].join(', ')}`}`}
+        {selected.length > MAX_NAMED && !showsAll && (
+          <>
+            {`, …${projects.length < 2 ? '' : ` in ${[...new Set(selected.map(projectOf))].join(', ')}`}`}{' '}
+            <button type="button" className="underline" onClick={() => setShowsAll(true)}>
+              Show all
+            </button>
+          </>
+        )}
       </p>
       {cutOff.length > 0 && (
         <Notice tone="warn" title={`${plural(cutOff.length, 'VM')} cannot reach the target`}>

@@ -58,6 +58,7 @@ export function DisksCard({ vm }: { vm: Vm }) {
       cells: [
         <span key="name" className="font-medium">
           {name}
+          {disk.name && disk.name !== name && <span className="ml-2 font-mono text-xs font-normal">{disk.name}</span>}
           {index === 0 && <span className="ml-2 text-xs font-normal text-ink-3">first</span>}
           {disk.temporary && <span className="ml-2 text-xs font-normal text-ink-3">temporary</span>}
           {limitsText(disk.limits) && (
