@@ -149,6 +149,13 @@ it('splits a pasted list of tags, and saves a tag that is still being typed with
   expect(await tags()).toEqual(['shop', 'red', 'blue', 'green', 'two words'])
 })
 
+it('marks memory that the running guest does not have yet', async () => {
+  const { page } = at.visitor
+  await at.api.change('PATCH', '/api/v1/vms/web-1', { memoryMiB: 1024 })
+  await page.goto('/vms')
+  await page.getByRole('row', { name: /web-1.*2048 MiB now, 1024 MiB after the restart/ }).waitFor()
+})
+
 it('filters the screens by text, and exports tags and folders from a narrow window', async () => {
   const { page } = at.visitor
   await page.setViewportSize({ width: 1280, height: 720 })

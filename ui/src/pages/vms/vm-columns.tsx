@@ -1,6 +1,7 @@
 import { Hourglass, ShieldCheck, ShieldOff, TriangleAlert } from 'lucide-react'
 import { formatDuration } from '../../../../automation/commands/text.ts'
 import type { Vm, VmLoad } from '../../../../mgmt/api-types.ts'
+import { FULL_PERCENT } from '../../../../mgmt/src/model/guest/health.rules.ts'
 import { GUESTS } from '../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
 import { RowActions } from '../../actions/ActionMenu.tsx'
 import { mainVmAction, VM_ACTIONS } from '../../actions/vm-actions.ts'
@@ -20,7 +21,7 @@ import {
 import { ProtectionIcons, protectionsText } from './protections.tsx'
 import { UsageBar } from './UsageBar.tsx'
 import { VmStatus } from './VmStatus.tsx'
-import { isOn, pendingText, stateView, uptimeSeconds } from './vm-state.ts'
+import { isOn, pendingChangeOf, pendingText, stateView, uptimeSeconds } from './vm-state.ts'
 
 /** Whether high availability protects the VM; nothing while it is off. */
 function Protection({ vm }: { vm: Vm }) {
@@ -37,7 +38,7 @@ function Protection({ vm }: { vm: Vm }) {
   )
 }
 
-const LONG_NAME = 20
+const LONG_NAME = 16
 const KEPT_END = 6
 
 /** A long name loses its middle, because numbered clones differ only at the end. */
@@ -73,8 +74,8 @@ function NameCell({ vm }: { vm: Vm }) {
 }
 
 /** The value of a setting, with a mark while the running guest has another. */
-function Setting({ vm, name, text }: { vm: Vm; name: string; text: string }) {
-  const change = vm.state.pending.find(each => each.name === name)
+function Setting({ vm, name, text }: { vm: Vm; name: 'CPUs' | 'memory'; text: string }) {
+  const change = pendingChangeOf(vm, name)
   if (change === undefined) return text
   return (
     <span title={pendingText(change)} className="inline-flex items-center gap-1 whitespace-nowrap text-warn">
@@ -168,7 +169,15 @@ const GUEST_COLUMNS: readonly Column<Vm>[] = [
     value: vm => vm.state.guest?.fullestFileSystem?.usedPercent,
     cell: ({ state }) => {
       const fullest = state.guest?.fullestFileSystem
-      return fullest ? <span title={fullest.mountPoint}>{fullest.usedPercent} %</span> : '–'
+      if (!fullest) return '–'
+      return (
+        <span
+          title={`${fullest.mountPoint} is the fullest file system`}
+          className={fullest.usedPercent >= FULL_PERCENT ? 'font-medium text-warn' : undefined}
+        >
+          {fullest.usedPercent} % full
+        </span>
+      )
     },
   },
   {

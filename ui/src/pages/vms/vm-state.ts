@@ -54,3 +54,11 @@ export const pendingText = ({ now, next, underWay }: PendingChange): string =>
 
 export const pendingTitle = ({ state }: Pick<Vm, 'state'>): string =>
   isOnlyUnderWay(state) ? 'Resizing memory' : 'Restart to apply changes'
+
+/** The change of a setting that the running guest lacks. */
+export const pendingChangeOf = ({ state }: Pick<Vm, 'state'>, setting: 'CPUs' | 'memory'): PendingChange | undefined =>
+  state.pending.find(({ name }) => name === setting)
+
+/** Whether the running guest can already grow as the settings say. */
+export const hasCurrentMaximum = (vm: Pick<Vm, 'state'>, setting: 'CPUs' | 'memory'): boolean =>
+  !vm.state.pending.some(({ name, underWay }) => !underWay && [setting, `maximum of ${setting}`].includes(name))

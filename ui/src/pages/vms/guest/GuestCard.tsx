@@ -10,6 +10,7 @@ import { PropertiesTable } from '../../../ui/PropertiesTable.tsx'
 import { SimpleTable } from '../../../ui/SimpleTable.tsx'
 import { formatBytes, formatMiB } from '../../../util/units.ts'
 import { UsageBar } from '../UsageBar.tsx'
+import { pendingChangeOf } from '../vm-state.ts'
 import { GuestActions } from './GuestActions.tsx'
 import { guestApi } from './guest-api.ts'
 
@@ -45,7 +46,10 @@ function Facts({ vm, guest }: { vm: Vm; guest: Guest }) {
         { label: 'Logged in', value: [...new Set(guest.users.map(user => user.name))].join(', ') || 'No users' },
         {
           label: 'Memory in use',
-          value: used === null ? null : `${formatMiB(used)} of ${formatMiB(vm.config.memoryMiB)}`,
+          value:
+            used === null
+              ? null
+              : `${formatMiB(used)} of ${pendingChangeOf(vm, 'memory')?.now ?? formatMiB(vm.config.memoryMiB)}`,
         },
         { label: 'Clock', value: clockOf(guest) },
         { label: 'Guest agent', value: guest.agentVersion },

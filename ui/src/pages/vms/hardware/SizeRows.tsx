@@ -8,6 +8,7 @@ import { formatMiB, plural } from '../../../util/units.ts'
 import { memoryMiB, memoryOf, wholeNumber } from '../create/draft.ts'
 import { CPU_PROBLEM, MEMORY_PROBLEM } from '../create/validate.ts'
 import { MemoryInput } from '../SizeFields.tsx'
+import { hasCurrentMaximum } from '../vm-state.ts'
 import { SettingRow } from './SettingRow.tsx'
 
 const MAXIMUM_HINT = 'The VM can grow to this value without a restart. Changing the maximum requires a restart.'
@@ -21,7 +22,7 @@ export function CpuRow({ vm }: { vm: Tagged<Vm> }) {
       value={
         <>
           {plural(cpus, 'CPU')}{' '}
-          {maxCpus > cpus && vm.config.hardwareVirtualisation && (
+          {maxCpus > cpus && vm.config.hardwareVirtualisation && hasCurrentMaximum(vm, 'CPUs') && (
             <span className="text-ink-3">up to {maxCpus} without a restart</span>
           )}
         </>
@@ -55,7 +56,7 @@ export function MemoryRow({ vm }: { vm: Tagged<Vm> }) {
       value={
         <>
           {formatMiB(current)}{' '}
-          {maxMemoryMiB > current && (
+          {maxMemoryMiB > current && hasCurrentMaximum(vm, 'memory') && (
             <span className="text-ink-3">up to {formatMiB(maxMemoryMiB)} without a restart</span>
           )}
         </>

@@ -36,7 +36,7 @@ function SharedSchedule({ run: { scheduleName, at } }: { run: ScheduledRun }) {
   const schedule = schedules?.find(({ name }) => name === scheduleName)
   return (
     <Row
-      title={scheduleName ? `Shared schedule ${scheduleName}` : 'Shared schedule of an administrator'}
+      title={scheduleName ? `Shared schedule: ${scheduleName}` : 'Shared schedule of an administrator'}
       text={schedule && describeSharedSchedule(schedule.config)}
       nextAt={at}
     >
