@@ -37,6 +37,7 @@ import {
   VmShownNic,
 } from './device-config.schema.ts'
 import { DiskBus, Identity, NicModel } from './devices.schema.ts'
+import { PendingChange } from './pending.schema.ts'
 import { uniqueTags } from './tags.rules.ts'
 
 export const Firmware = z.enum(['uefi', 'bios'])
@@ -143,17 +144,6 @@ export type VmShownConfig = z.infer<typeof VmShownConfig>
 
 export const PowerState = z.enum(['off', 'running', 'paused', 'shutting-down', 'crashed', 'unknown'])
 export type PowerState = z.infer<typeof PowerState>
-
-/** A setting of a running VM that its next start changes. */
-export const PendingChange = z.strictObject({
-  name: z.string().meta({ description: 'setting or device, as text' }),
-  now: z.string().meta({ description: 'what the running guest has' }),
-  next: z.string().meta({ description: 'what it has after a restart' }),
-  underWay: z.literal(true).optional().meta({
-    description: 'present for up to a minute while the guest resizes its memory, which needs no restart if it succeeds',
-  }),
-})
-export type PendingChange = z.infer<typeof PendingChange>
 
 /** What the machine reports. */
 export const VmState = z.strictObject({

@@ -1,5 +1,6 @@
 import { networksOf } from '../../model/guest/networks.rules.ts'
-import type { PendingChange, VmConfig } from '../../model/vms/vm.schema.ts'
+import type { PendingChange } from '../../model/vms/pending.schema.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 
 /** When a guest has to read its seed again. Pure. */
 

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Id } from '../../core/api/common.schema.ts'
-import type { PendingChange } from '../../model/vms/vm.schema.ts'
+import type { PendingChange } from '../../model/vms/pending.schema.ts'
 import { BUSES, NIC_MODELS } from '../devices/devices.rules.ts'
 import type { Boot, Hardware } from '../domain-xml/spec.ts'
 import { GUESTS } from './guest-os.rules.ts'

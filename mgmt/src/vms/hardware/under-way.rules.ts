@@ -1,4 +1,4 @@
-import type { PendingChange } from '../../model/vms/vm.schema.ts'
+import type { PendingChange } from '../../model/vms/pending.schema.ts'
 
 /** A guest that has not resized its memory by then lacks the driver, or uses the memory that it should return. */
 const RESIZE_MS = 60_000
