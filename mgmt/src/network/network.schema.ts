@@ -8,6 +8,8 @@ import { ETHERNET_MTU, GUEST_MTU, MTU_RANGE } from './overlay/mtu.rules.ts'
 import { parseTrunk, parseVlan } from './vlan.rules.ts'
 
 const Ipv4 = z.ipv4()
+const MTUS = `enter a number from ${MTU_RANGE.min} to ${MTU_RANGE.max}`
+const mtu = () => z.number(MTUS).int(MTUS).min(MTU_RANGE.min, MTUS).max(MTU_RANGE.max, MTUS)
 
 /** VMs are connected to the physical network of an uplink, untagged, in a VLAN, or by a trunk. */
 export const BridgedConfig = z.strictObject({
@@ -81,7 +83,7 @@ export const OverlayConfig = z.strictObject({
   ).meta({ description: 'a /64 prefix, from which DHCPv6 assigns an address to each adapter' }),
   dnsServers: open(z.array(NameServer4).max(4)).meta({ description: 'sent by DHCP; the host of the VM when empty' }),
   ...dhcpOptionFields(open),
-  mtu: open(z.number().int().min(MTU_RANGE.min).max(MTU_RANGE.max).optional()).meta({
+  mtu: open(mtu().optional()).meta({
     description: `${GUEST_MTU} when absent; cannot be changed`,
   }),
 })
@@ -90,7 +92,7 @@ export const OverlayConfig = z.strictObject({
 export const Layer2Config = z.strictObject({
   type: adminOnly(z.literal('layer2')),
   description: Description,
-  mtu: adminOnly(z.number().int().min(MTU_RANGE.min).max(MTU_RANGE.max)).meta({ description: 'cannot be changed' }),
+  mtu: adminOnly(mtu()).meta({ description: 'cannot be changed' }),
 })
 
 export const NetworkConfig = z.discriminatedUnion('type', [BridgedConfig, NatConfig, OverlayConfig, Layer2Config])

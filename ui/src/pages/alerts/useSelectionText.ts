@@ -9,7 +9,7 @@ type Selection = Partial<Record<'hostIds' | 'vmIds' | 'poolIds' | 'alertIds' | '
 
 /** Names what a rule or silence selects; empty if it applies to everything. */
 export function useSelectionText(): (selection: Selection) => string {
-  const lists = [useQuery(queries.hosts()).data, useQuery(queries.vms()).data, useQuery(queries.pools()).data]
+  const lists = [useQuery(queries.hosts()).data, useQuery(queries.allVms()).data, useQuery(queries.pools()).data]
   const alerts = useQuery(activeAlerts()).data
   const names = new Map(lists.flatMap(list => list?.map(({ id, name }) => [id, name] as const) ?? []))
   const inProjects = useTagProjectsText()

@@ -47,7 +47,7 @@ export function RemoveHostDialog({ cluster, member, onClose }: Props) {
     recovery.data?.vms.some(each => each.id === vm.id && each.targetId !== null)
   const isKept = (vm: { id: string }) => recoverVms && isRecoverable(vm)
   const leaving = isLost ? vms.filter(vm => !isKept(vm)) : vms
-  const isProtecting = useQuery(queries.vms()).data?.some(vm => vm.state.highAvailability?.protected) === true
+  const isProtecting = useQuery(queries.allVms()).data?.some(vm => vm.state.highAvailability?.protected) === true
   const others = cluster.members.filter(each => each.id !== id)
   const plan: Plan = {
     steps: [

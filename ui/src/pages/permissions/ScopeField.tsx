@@ -12,8 +12,8 @@ type Props = { value: GrantScope | null; onChange: (scope: GrantScope) => void }
 /** Chooses the installation, a project, a folder or a VM. */
 export function ScopeField({ value, onChange }: Props) {
   const projects = useProjects()
-  const folders = useQuery(queries.folders()).data ?? []
-  const vms = useQuery(queries.vms()).data ?? []
+  const folders = useQuery(queries.allFolders()).data ?? []
+  const vms = useQuery(queries.allVms()).data ?? []
   const names = new Map(projects.map(({ id, name }) => [id, name]))
   const item = (scope: GrantScope, label: string, description: string) => ({
     value: JSON.stringify(scope),

@@ -43,7 +43,7 @@ export function TransferDialog({ kind, items, onClose, onDone }: Props) {
   const [keepGrants, setKeepGrants] = useState(false)
   const [allowLinkedClones, setAllowLinkedClones] = useState(false)
   const [chosenGroupIds, setGroupIds] = useState<string[]>([])
-  const groups = (useQuery({ ...securityQueries.groups(), enabled: kind === 'vms' }).data ?? [])
+  const groups = (useQuery({ ...securityQueries.allGroups(), enabled: kind === 'vms' }).data ?? [])
     .filter(group => projectIdOf(group) === projectId && !group.config.mandatory)
     .map(({ id, name }) => ({ value: id, label: name }))
   const securityGroupIds = chosenGroupIds.filter(id => groups.some(({ value }) => value === id))

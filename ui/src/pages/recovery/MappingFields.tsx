@@ -30,7 +30,7 @@ type TenancyProps = {
 export function TenancyFields({ value, previews, onChange }: TenancyProps) {
   const { projectMappings = [], securityGroupMappings = [] } = value
   const projects = useProjects()
-  const groups = useQuery(securityQueries.groups()).data ?? []
+  const groups = useQuery(securityQueries.allGroups()).data ?? []
   const known = previews.filter(each => each !== undefined)
   const sourceProjects = sorted([...projectMappings, ...known.map(each => each.project)].map(({ from }) => from))
   const sourceGroups = [...securityGroupMappings, ...known.flatMap(each => each.securityGroups)]

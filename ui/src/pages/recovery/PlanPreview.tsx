@@ -18,7 +18,7 @@ const NOT_MAPPED = <StateBadge tone="bad" label="Not mapped" />
 
 function Changes({ name, preview }: { name: string; preview: FailoverPreview }) {
   const { project, securityGroups, adapters = [], addresses, leftBehind } = preview
-  const known = [...useProjects(), ...(useQuery(securityQueries.groups()).data ?? [])]
+  const known = [...useProjects(), ...(useQuery(securityQueries.allGroups()).data ?? [])]
   const nameOf = (id: string | null) => known.find(each => each.id === id)?.name ?? 'None'
   const rows = [
     ...(preview.name && preview.name !== name ? [['Name', name, preview.name]] : []),

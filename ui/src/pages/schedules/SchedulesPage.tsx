@@ -20,7 +20,6 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { byName } from '../../util/sort.ts'
 import { formatDateTime } from '../../util/time.ts'
-import { useFolders } from '../vms/folders/useFolders.ts'
 import { useTagProjectsText } from '../vms/TagProjectsField.tsx'
 import { ScheduleDialog } from './ScheduleDialog.tsx'
 import { ACTIONS, schedulesQuery } from './schedules.ts'
@@ -51,8 +50,8 @@ function Actions({ schedule }: { schedule: VmSchedule }) {
 }
 
 function ScheduleTable({ schedules }: { schedules: readonly VmSchedule[] }) {
-  const vms = useQuery(queries.vms()).data
-  const folders = useFolders()
+  const vms = useQuery(queries.allVms()).data
+  const folders = useQuery(queries.allFolders()).data ?? []
   const inProjects = useTagProjectsText()
   const rows = schedules.toSorted(byName).map(schedule => {
     const { id, name, config, state } = schedule

@@ -33,7 +33,7 @@ interface Props {
 export function MoveToPool({ onClose, onMoved, ...props }: Props) {
   const [vms] = useState(props.vms)
   const pools = useQuery(queries.pools()).data ?? []
-  const volumes = useQuery(queries.volumes()).data ?? []
+  const volumes = useQuery(queries.allVolumes()).data ?? []
   const [poolId, setPoolId] = useState(props.poolId ?? '')
   const common = poolsOfHosts(
     pools,

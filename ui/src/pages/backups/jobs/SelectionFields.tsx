@@ -11,7 +11,6 @@ import { Notice } from '../../../ui/Notice.tsx'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { plural } from '../../../util/units.ts'
 import { VmPicker } from '../../cluster/placement/VmPicker.tsx'
-import { useFolders } from '../../vms/folders/useFolders.ts'
 import { TagInput } from '../../vms/TagInput.tsx'
 import { TagProjectsField } from '../../vms/TagProjectsField.tsx'
 
@@ -31,9 +30,9 @@ const SCOPES = [
 ] as const
 
 export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Props) {
-  const folders = useFolders()
+  const folders = useQuery(queries.allFolders()).data ?? []
   const [showsAll, setShowsAll] = useState(false)
-  const selected = selectVms(value, useQuery(queries.vms()).data ?? [], folders).filter(
+  const selected = selectVms(value, useQuery(queries.allVms()).data ?? [], folders).filter(
     vm => !(onlySome && vm.config.template),
   )
   const cutOff = selected.filter(({ state }) => onlyHostIds.some(id => id !== state.hostId))

@@ -12,7 +12,7 @@ type Props = {
 
 /** Chooses several VMs by their names. */
 export function VmPicker({ label = 'Virtual machines', withTemplates = false, value, onChange }: Props) {
-  const vms = useQuery(queries.vms()).data ?? []
+  const vms = useQuery(queries.allVms()).data ?? []
   const items = vms
     .filter(({ config }) => withTemplates || !config.template)
     .map(({ id, name, state }) => ({ value: id, label: name, description: state.hostName && `On ${state.hostName}` }))

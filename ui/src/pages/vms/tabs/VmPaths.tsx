@@ -41,7 +41,7 @@ function Path({ label, stops }: { label: string; stops: readonly (Stop | undefin
 function DiskPath({ vm, disk, number, isLost }: { vm: Vm; disk: VmDisk; number: number; isLost: boolean }) {
   // A host that is not responding cannot be asked for one volume, but the list has what is known of it.
   const own = useQuery({ ...queries.volume(disk.volumeId), enabled: !isLost }).data
-  const listed = useQuery({ ...queries.volumes(), enabled: isLost }).data
+  const listed = useQuery({ ...queries.allVolumes(), enabled: isLost }).data
   const volume = own ?? listed?.find(({ id }) => id === disk.volumeId)
   const pool = useQuery(queries.pools()).data?.find(({ id }) => id === volume?.config.poolId)
   const view = pool && poolView(pool)
@@ -79,7 +79,7 @@ function DiskPath({ vm, disk, number, isLost }: { vm: Vm; disk: VmDisk; number: 
 }
 
 function AdapterPath({ vm, nic, number }: { vm: Vm; nic: VmNic; number: number }) {
-  const network = useQuery(queries.networks()).data?.find(({ id }) => id === nic.networkId)
+  const network = useQuery(queries.allNetworks()).data?.find(({ id }) => id === nic.networkId)
   const config = network?.config
   return (
     <Path
