@@ -9,9 +9,9 @@ import { until } from '../lib/wait.ts'
 import type { Fixture } from './fixture.ts'
 
 /** What the words in braces stand for. */
-type Values = Record<string, string | number | undefined>
+export type Values = Record<string, string | number | undefined>
 
-function withValues<T>(template: T, values: Values): T {
+export function withValues<T>(template: T, values: Values): T {
   return JSON.parse(JSON.stringify(template), (_, item) => {
     if (typeof item !== 'string') return item
     if (/^\{\w+\}$/.test(item)) return values[item.slice(1, -1)]
@@ -19,8 +19,9 @@ function withValues<T>(template: T, values: Values): T {
   })
 }
 
-export async function openForm(page: Page, [url, ...controls]: EditForm['open']) {
+export async function openForm(page: Page, [url, ...controls]: EditForm['open'], whenLoaded?: () => Promise<unknown>) {
   await page.goto(url)
+  await whenLoaded?.()
   for (const name of controls) {
     const named = { name, exact: true }
     const control = page.getByRole('button', named).or(page.getByRole('menuitem', named))
@@ -28,6 +29,34 @@ export async function openForm(page: Page, [url, ...controls]: EditForm['open'])
     await control.focus()
     await control.click()
   }
+}
+
+/** The field that a row names, the frame of its form, and the button that saves it. */
+export function controlsOf(page: Page, { mine: [label, input] }: EditForm) {
+  const labelled =
+    input === true
+      ? page.getByRole('checkbox', { name: label }).or(page.getByRole('switch', { name: label }))
+      : page.getByLabel(label, { exact: true })
+  const frame = page.locator('[role=dialog], main form').filter({ has: labelled })
+  return { field: page.locator('form').locator(labelled), frame: frame.first(), save: frame.locator('[type=submit]') }
+}
+
+export const nextChange = (page: Page) =>
+  page.waitForResponse(response => response.request().method() !== 'GET' && !response.url().includes('dryRun'))
+
+/** The open form finds no fault with its record: it saves that, or says that there is nothing to save. */
+export async function saveUntouched(page: Page, form: EditForm) {
+  const { field, frame, save } = controlsOf(page, form)
+  await field.waitFor()
+  const reason = () =>
+    save.evaluate(
+      button => button.ownerDocument.getElementById(button.getAttribute('aria-describedby') ?? '')?.textContent ?? '',
+    )
+  await expect.poll(reason, { timeout: 30_000 }).toMatch(/^$|^No changes/)
+  expect(await frame.locator('[aria-invalid=true]').count()).toBe(0)
+  if ((await reason()) !== '') return
+  const [response] = await Promise.all([nextChange(page), save.click()])
+  expect(response.status(), response.ok() ? '' : await response.text()).toBeLessThan(300)
 }
 
 async function enter(field: Locator, input: string | true) {
@@ -40,7 +69,7 @@ async function enter(field: Locator, input: string | true) {
   }
 }
 
-async function send(api: ApiClient, [method, path, body]: ApiRequest) {
+export async function send(api: ApiClient, [method, path, body]: ApiRequest) {
   const sent = await api.ok<{ taskId?: string } | undefined>(method, `/api/v1${path}`, {
     body,
     headers: { 'if-match': '*' },
@@ -84,17 +113,13 @@ export function testEditForms(at: Fixture, forms: Record<string, EditForm>, prep
       api,
       visitor: { page },
     } = at
-    const [[url, ...controls], [label, input, stored]] = [form.open, form.mine]
+    const [[url, ...controls], [, input, stored]] = [form.open, form.mine]
     const { needs = [], theirs, read } = withValues(form, values)
     for (const request of needs) await send(api, request)
     await confirmChanges(api)
 
     await openForm(page, [withValues(url, values), ...controls])
-    const labelled =
-      input === true
-        ? page.getByRole('checkbox', { name: label }).or(page.getByRole('switch', { name: label }))
-        : page.getByLabel(label, { exact: true })
-    const field = page.locator('form').locator(labelled)
+    const { field, save } = controlsOf(page, form)
     await enter(field, input)
     if (await page.getByRole('dialog').isVisible()) {
       await page.mouse.click(5, 5)
@@ -103,7 +128,6 @@ export function testEditForms(at: Fixture, forms: Record<string, EditForm>, prep
     await confirmInBrowser(page, 'Keep editing')
 
     await sendAsColleague(at, theirs)
-    const save = page.locator('[role=dialog], main form').filter({ has: labelled }).locator('[type=submit]')
     await save.click()
     if (form.conflicts) {
       await page.getByText('Nothing was saved. Save again to use yours.').waitFor()

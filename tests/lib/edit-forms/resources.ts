@@ -3,6 +3,7 @@ import { DESCRIPTION, describes, type EditForm, NAME } from './row.ts'
 export const RESOURCE_FORMS: Record<string, EditForm> = {
   'a volume': {
     source: 'EditDialog',
+    isInProjectList: true,
     open: ['/volumes', 'Actions for web-disk-1', 'Edit…'],
     mine: NAME,
     theirs: describes('/volumes/web-disk-1'),

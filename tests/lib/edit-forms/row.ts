@@ -19,6 +19,8 @@ export interface EditForm {
   read?: string
   /** Both change the form's only field, so it must report the conflict before it saves. */
   conflicts?: true
+  /** It is opened from a list that has only the resources of the project in the top bar. */
+  isInProjectList?: true
 }
 
 export const NAME: EditForm['mine'] = ['Name', 'mine', { name: 'mine' }]

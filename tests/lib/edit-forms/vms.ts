@@ -65,6 +65,7 @@ export const VM_FORMS: Record<string, EditForm> = {
   },
   'a folder': {
     source: 'vms/folders/FolderDialogs',
+    isInProjectList: true,
     needs: [['POST', '/folders', { name: 'sales' }]],
     open: ['/vms?tree=folder', 'Actions for sales', 'Rename…'],
     mine: ['Name', 'mine', { items: [{ name: 'mine' }] }],
