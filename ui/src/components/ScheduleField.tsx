@@ -21,12 +21,16 @@ type Props = {
 export function ScheduleField({ value, onChange, errors = {}, withOnce = false, oneWeekday = false }: Props) {
   const { every, date, time, weekdays, timeZone } = value
   const set = (change: Partial<Schedule>) => onChange({ ...value, ...change })
+  // The service refuses a date or weekdays that the frequency does not use.
+  const setEvery = (next: Schedule['every']) => {
+    if (next !== every) onChange({ every: next, time, timeZone, weekdays: ['sunday'] })
+  }
   const toggle = (day: (typeof weekdays)[number], isOn: boolean) =>
     set({ weekdays: isOn ? [...weekdays, day] : weekdays.filter(each => each !== day) })
   return (
     <>
       <Field label={withOnce ? 'Frequency' : 'Every'} error={errors.every}>
-        <Select options={everyOptions(withOnce)} value={every} onChange={next => set({ every: next })} />
+        <Select options={everyOptions(withOnce)} value={every} onChange={setEvery} />
       </Field>
       {every === 'once' && (
         <Field label="Date" error={errors.date && 'Choose a date.'}>

@@ -1,5 +1,6 @@
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
+import { checkSchedule } from '../../core/api/schedule-checks.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import { BackupJob, BackupJobCreate, BackupJobRunQuery, BackupJobUpdate } from './job.schema.ts'
 import type { JobService } from './job.service.ts'
@@ -11,6 +12,7 @@ export function jobRoutes(jobs: JobService): Routes {
     create: BackupJobCreate,
     update: BackupJobUpdate,
     sites: 'open',
+    checkRequest: ({ schedule }, stored) => checkSchedule(schedule, stored?.schedule),
     summaries: { delete: 'Delete a backup job; its backups are kept, and no longer expire' },
   })
   return async api => {

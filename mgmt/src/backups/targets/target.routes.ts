@@ -5,6 +5,7 @@ import { NamedListQuery } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
 import { paginate } from '../../core/api/page.ts'
+import { checkTimeZone } from '../../core/api/schedule-checks.ts'
 import { BackupsCopy, BackupsDelete } from '../catalog/backup.schema.ts'
 import { UsbBackupLocation } from '../usb/drive.schema.ts'
 import type { MaintenanceService } from './maintenance.service.ts'
@@ -71,6 +72,7 @@ export function targetRoutes(targets: TargetService, maintenance: MaintenanceSer
       servedBy: 'chosen',
       hostOf,
       run: async ({ body, by }) => {
+        checkTimeZone('maintenance.', body.maintenance)
         const { task, id } = await targets.create(body, by)
         return { task, resourceId: id }
       },
@@ -104,6 +106,7 @@ export function targetRoutes(targets: TargetService, maintenance: MaintenanceSer
       run: async ({ id, body, ifMatch, etag }) => {
         const before = await targets.require(id)
         ifMatch(before.revision)
+        checkTimeZone('maintenance.', body.maintenance, before.config.maintenance)
         const changed = await targets.update(before, body)
         etag(changed.revision)
         return await targets.view(changed)

@@ -26,6 +26,8 @@ export interface ResourceApi<C, Item, Input = C> {
   sites: SiteAccess
   /** Opens these operations to members of projects, whose list shows `shows`. */
   members?: Partial<Record<Operation, MemberScope>> & { shows: Shown }
+  /** Refuses what only requests must not have. A restored settings report is not asked. */
+  checkRequest?(body: UpdateBody<Input>, stored: C | undefined): void
   /** Throws `in_use` for a use that no reference records. */
   checkDeletion?(resource: Resource<C>): Promise<void>
   /** Replaces the deletion of the record, for a resource that has more to delete. */
@@ -99,6 +101,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
       ...writes('create'),
       servedBy: kind.isOwned ? 'named' : 'any',
       run: async ({ query, body, etag, request, reply }) => {
+        spec.checkRequest?.(body, undefined)
         const created = await service.create(body, kind.isOwned ? query?.hostId : undefined, request.principal)
         reply.header('location', `/api/v1${path}/${created.id}`)
         etag(created.revision)
@@ -130,6 +133,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
       run: async ({ id, body, ifMatch, etag, request }) => {
         const before = await store.require(id)
         ifMatch(before.revision)
+        spec.checkRequest?.(body, before.config)
         const changed = await service.update(before, body, request.principal)
         etag(changed.revision)
         return await view(changed)

@@ -2,6 +2,7 @@ import { z } from 'zod'
 
 export const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'] as const
 export const Weekday = z.enum(WEEKDAYS)
+export const DEFAULT_WEEKDAY = 'sunday'
 
 const isTimeZone = (name: string): boolean => {
   try {
@@ -27,7 +28,12 @@ export const Schedule = z
   .strictObject({
     every: z.enum(['once', 'hour', 'day', 'week']),
     date: z.iso.date().optional().meta({ description: 'date of a one-time schedule, such as 2026-12-31' }),
-    weekdays: z.array(Weekday).min(1).max(7).default(['sunday']).meta({ description: 'day of a weekly schedule' }),
+    weekdays: z
+      .array(Weekday)
+      .min(1)
+      .max(7)
+      .default([DEFAULT_WEEKDAY])
+      .meta({ description: 'day of a weekly schedule' }),
     ...clockFields,
   })
   .refine(({ every, date }) => every !== 'once' || date !== undefined, { path: ['date'], error: 'choose a date' })

@@ -1,14 +1,14 @@
 import { z } from 'zod'
 import { Timestamp } from '../../core/api/common.schema.ts'
 import { open } from '../../core/api/field-marks.ts'
-import { clockFields, Weekday } from '../../core/lib/schedule.schema.ts'
+import { clockFields, DEFAULT_WEEKDAY, Weekday } from '../../core/lib/schedule.schema.ts'
 
 /** When snapshots of a VM are taken, and how many of them are kept. */
 export const SnapshotSchedule = z.strictObject({
   enabled: open(z.boolean().default(true)),
   every: open(z.enum(['hour', 'day', 'week'])),
   time: open(clockFields.time),
-  weekday: open(Weekday).default('sunday').meta({ description: 'day of a weekly schedule' }),
+  weekday: open(Weekday).default(DEFAULT_WEEKDAY).meta({ description: 'day of a weekly schedule' }),
   timeZone: open(clockFields.timeZone),
   keep: open(z.number().int().min(1).max(50)).meta({
     description: 'scheduled snapshots to keep; older ones are deleted',

@@ -24,6 +24,8 @@ export const VmScheduleConfig = z.strictObject({
 export type VmScheduleConfig = z.infer<typeof VmScheduleConfig>
 const { shape } = VmScheduleConfig
 
+export const SNAPSHOT_DEFAULTS = { keep: 7, quiesce: false }
+
 export const VmScheduleCreate = VmScheduleConfig.extend({
   name: VmScheduleName,
   enabled: shape.enabled.default(true),
@@ -32,8 +34,8 @@ export const VmScheduleCreate = VmScheduleConfig.extend({
   tagProjects: newTagProjects,
   folderIds: shape.folderIds.default([]),
   excludedVmIds: ids.default([]),
-  keep: shape.keep.default(7),
-  quiesce: shape.quiesce.default(false),
+  keep: shape.keep.default(SNAPSHOT_DEFAULTS.keep),
+  quiesce: shape.quiesce.default(SNAPSHOT_DEFAULTS.quiesce),
 })
 export const VmScheduleUpdate = VmScheduleConfig.extend({ name: VmScheduleName }).partial()
 

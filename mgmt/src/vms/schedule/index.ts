@@ -2,6 +2,7 @@ import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import { kindRestorer } from '../../core/restore/kind-restorer.ts'
 import type { Feature, FeatureContext } from '../../feature.ts'
 import { VmSchedule, VmScheduleCreate, VmScheduleUpdate } from '../../model/schedules/vm-schedule.schema.ts'
+import { checkVmSchedule } from './request-checks.ts'
 import { scheduledRunRoutes } from './scheduled-runs.routes.ts'
 import { createVmScheduleService, type VmScheduleService } from './vm-schedule.service.ts'
 import { type ScheduledVms, workOfSchedules } from './vm-schedule.work.ts'
@@ -12,7 +13,13 @@ export function schedulesFeature({ core, accounts }: FeatureContext, vms: Schedu
   return {
     service,
     routes: [
-      resourceRoutes(service, { item: VmSchedule, create: VmScheduleCreate, update: VmScheduleUpdate, sites: 'open' }),
+      resourceRoutes(service, {
+        item: VmSchedule,
+        create: VmScheduleCreate,
+        update: VmScheduleUpdate,
+        sites: 'open',
+        checkRequest: checkVmSchedule,
+      }),
       scheduledRunRoutes(service),
     ],
     restorers: [kindRestorer(service)],

@@ -2,6 +2,7 @@ import { IdParams } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
 import { SnapshotSchedule, SnapshotScheduleView } from '../../model/schedules/schedule.schema.ts'
+import { checkSnapshotSchedule } from './request-checks.ts'
 import type { ScheduleService } from './schedule.service.ts'
 
 const path = '/vms/:id/snapshot-schedule'
@@ -40,8 +41,9 @@ export function scheduleRoutes(schedules: ScheduleService): Routes {
       members: 'resource',
       audit: 'vm.set-snapshot-schedule',
       run: async ({ id, body, ifMatch, etag }) => {
-        const { revision } = await schedules.get(id)
+        const { revision, view } = await schedules.get(id)
         ifMatch(revision)
+        checkSnapshotSchedule(body, view.config)
         await schedules.set(id, body, revision)
         const next = await schedules.get(id)
         etag(next.revision)

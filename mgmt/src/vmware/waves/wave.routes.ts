@@ -1,5 +1,6 @@
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
+import { checkTimeZone } from '../../core/api/schedule-checks.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import type { WaveActions } from './actions.service.ts'
 import {
@@ -28,6 +29,7 @@ export function waveRoutes(waves: WaveService, actions: WaveActions): Routes {
     create: ImportWaveCreate,
     update: ImportWaveUpdate,
     sites: 'open',
+    checkRequest: ({ window }, stored) => checkTimeZone('window.', window, stored?.window),
     remove: waves.remove,
     summaries: { delete: 'Delete an import wave with its copies; VMs that have been cut over stay' },
   })

@@ -58,6 +58,11 @@ export function ScheduleDialog({ existing, onClose }: { existing?: VmSchedule; o
   const { draft, errors } = form
   const level = useQuery(queries.cluster()).data?.level.current ?? SUPPORTED_LEVEL
   const selection = { ...(existing ? draft : closedToProjects(level, draft)), allVms: false }
+  // The service refuses the settings of snapshots for any other action.
+  const setAction = (action: Config['action']) => {
+    const { keep, quiesce } = toDraft(existing)
+    form.change({ action, ...(action !== 'snapshot' && { keep, quiesce }) })
+  }
   const timeErrors = Object.fromEntries(
     Object.entries(errors).map(([path, message]) => [path.replace('schedule.', ''), message]),
   )
@@ -77,7 +82,7 @@ export function ScheduleDialog({ existing, onClose }: { existing?: VmSchedule; o
           <Input {...form.text('name')} />
         </Field>
         <Field label="Action" hint={ACTIONS[draft.action].hint}>
-          <Select options={OPTIONS} {...form.field('action')} />
+          <Select options={OPTIONS} {...form.field('action')} onChange={setAction} />
         </Field>
       </div>
       <div className="grid items-start gap-3 sm:grid-cols-3 [&>fieldset]:col-span-full">
