@@ -1,5 +1,6 @@
 import type { Network, Pool } from '../../../mgmt/api-types.ts'
 import { type InProject, projectIdOf } from '../../../mgmt/src/core/api/project-id.ts'
+import { nameOnHost, stemOf } from '../../../mgmt/src/model/members/default-names.rules.ts'
 
 /*
  * Each host has a default pool and a NAT network, which get a suffix when it joins a cluster. The lists of pools and
@@ -19,13 +20,6 @@ export function hostOf(item: HostBound): string | undefined {
   return config.type === 'directory' && !config.shared ? config.hostId : undefined
 }
 
-/** "local" for a name with the suffixes of a join: a host's name, digits of its id, a number. Users' names have none. */
-function stemOf(name: string, hostName: string): string | undefined {
-  const [, stem, suffix = ''] = /^(local|nat)(-.+)?$/.exec(name) ?? []
-  const isOfJoin = (text: string) => /^(-(limiquantix|localhost|[\da-f]{6}|\d+))*$/.test(text)
-  return isOfJoin(suffix) || isOfJoin(suffix.replaceAll(`-${hostName}`, '')) ? stem : undefined
-}
-
 /** For a pool of which only the name is known, and a host that has it. */
 export function poolNameOn(name: string, hostName: string | null): string {
   return hostName !== null && stemOf(name, hostName) === 'local' ? `local on ${hostName}` : name
@@ -42,7 +36,7 @@ export function withHostNames<T extends HostBound>(
   return items.map(withApiName).map(item => {
     const host = names.get(hostOf(item) ?? '')
     if (host === undefined) return item
-    return { ...item, name: `${stemOf(item.name, host) ?? item.name} on ${host}`, apiName: item.name }
+    return { ...item, name: nameOnHost(item.name, host), apiName: item.name }
   })
 }
 

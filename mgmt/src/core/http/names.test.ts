@@ -76,6 +76,17 @@ test('names work in queries, and `name` still matches a part', async () => {
   expect(await api.get('/certificate?hostId=bravo')).toEqual(await api.get(`/certificate?hostId=${bravo.id}`))
 })
 
+test('the names that the UI shows are accepted', async () => {
+  const poolOf = async (name: string) => (await api.get(`/pools/${encodeURIComponent(name)}`)).config.hostId
+  expect([await poolOf('local on alpha'), await poolOf('Local on Bravo')]).toEqual([alpha.id, bravo.id])
+  expect((await api.get('/networks/nat%20on%20bravo')).state).toMatchObject({ builtIn: true, hostId: bravo.id })
+  expect((await api.send('GET', '/pools/local%20on%20charlie')).statusCode).toBe(404)
+  const disk = await api.send('PATCH', '/vms/web-1/disks/web-1-disk-2', { limits: { iops: 500 } })
+  expect(disk.json().config.disks[1]).toMatchObject({ name: 'data', limits: { iops: 500 } })
+  const nic = await api.send('PATCH', `/vms/web-1/nics/${vm.config.nics[0]?.mac.toUpperCase()}`, { name: 'front' })
+  expect(nic.statusCode).toBe(200)
+})
+
 test('disks, network adapters and snapshots are found in their VM, and the audit log has their ids', async () => {
   const changed = await api.send('PATCH', '/vms/web-1/nics/front', { connected: false })
   expect(changed.json().config.nics).toMatchObject([{ connected: false }])
