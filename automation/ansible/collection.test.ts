@@ -283,6 +283,13 @@ it('check mode reports what the host would refuse', async () => {
   expect(await exists('vms/checked')).toBe(false)
 })
 
+it('names the missing quotes when YAML has made a number of a time or a MAC address', async () => {
+  const task = { name: 'evening', action: 'stop', tags: ['lab'], schedule: { every: 'day', time: 1140 } }
+  for (const _ansible_check_mode of [true, false])
+    expect(await run('schedule', { ...task, _ansible_check_mode })).toMatch(/time: .* 1140. Put it in quotes/)
+  expect(await run('vm', { name: 'checked', nics: [{ network_id: 'nat', mac: 41135085296 }] })).toContain('in quotes')
+})
+
 it('the inventory keeps folders of the same name apart', async () => {
   for (const parent of ['Prod', 'Test']) {
     await run('folder', { name: parent })

@@ -5,6 +5,7 @@ export interface Schema extends Omit<Limits, 'choices'> {
   type?: string | string[]
   anyOf?: Schema[]
   oneOf?: Schema[]
+  pattern?: string
   const?: unknown
   enum?: unknown[]
   items?: Schema
@@ -50,6 +51,11 @@ function limitsOf(alternatives: Schema[], lists: Schema[]): Limits {
   ])
 }
 
+function hasColons({ pattern = '' }: Schema): boolean {
+  const accepts = (text: string) => new RegExp(pattern, 'u').test(text)
+  return /:/.test(pattern) && ['19:00', '52:54:00:12:34:56'].some(accepts) && !accepts('1140')
+}
+
 function typeOf(alternatives: Schema[]): Field['type'] {
   if (alternatives.length > 0 && alternatives.every(each => each.properties)) return 'object'
   const types = alternatives.map(each => SCALARS.find(type => type === each.type))
@@ -91,6 +97,7 @@ function reader(document: ApiDocument, isRequest: boolean) {
       ...(first.writeOnly && { secret: true }),
       ...(reference && { reference }),
       ...(list && (reference || key === 'tags') && { unordered: true }),
+      ...(hasColons(first) && { hasColons: true }),
       limits: limitsOf(alternatives, list ? present : []),
     }
   }

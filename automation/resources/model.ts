@@ -32,6 +32,8 @@ export interface Field {
   unordered?: boolean
   /** An ending that the items of such a list may omit: the default port. */
   implied?: string
+  /** A time of day or a MAC address, which YAML 1.1 reads as a number in base 60 unless it is quoted. */
+  hasColons?: boolean
   /** An object that keeps its other values when one changes. In others, the host derives them again. */
   stable?: boolean
   /** It only exists while the sibling `key` has one of the `values`. */

@@ -30,6 +30,7 @@ class Field(Reported, total=False):
     reference: str
     unordered: bool
     implied: str
+    hasColons: bool
     variant: Variant
     limits: Values
     create: bool

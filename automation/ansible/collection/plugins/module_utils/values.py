@@ -7,7 +7,7 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Any
 
-from .model import Field, Values
+from .model import Failure, Field, Values
 
 MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d{3})?)?(Z|[+-]\d\d:\d\d)")
 HEXADECIMAL = re.compile(r"[0-9a-f]*([:/-][0-9a-f]*){2,}", re.IGNORECASE)
@@ -24,6 +24,8 @@ def each_of(value: Any, convert: Callable[[Any], Any]) -> Any:
 def from_options(fields: list[Field], options: Values, id_of: Callable[[str, str], str]) -> Values:
     def converted(field: Field) -> Any:
         value = options[field["name"]]
+        if field.get("hasColons") and str(value).isdigit():
+            raise Failure(f"{field['name']}: YAML has read this value as the number {value}. Put it in quotes.")
         if "fields" in field:
             return each_of(value, lambda item: from_options(field["fields"], item, id_of))
         return each_of(value, lambda name: id_of(field["reference"], name)) if "reference" in field else value
