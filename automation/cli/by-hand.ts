@@ -16,6 +16,8 @@ export const BY_HAND: Record<string, Lazy<(command: Command) => void>> = {
   events: async () => (await import('./events.ts')).eventsCommand,
   'task watch': async () => (await import('./events.ts')).watchCommand,
   'image upload': async () => (await import('./image-upload.ts')).uploadCommand,
+  'backup file list': async () => (await import('./backup-file.ts')).listFilesCommand,
+  'backup file download': async () => (await import('./backup-file.ts')).downloadFileCommand,
   'vm console': async () => (await import('./console/command.ts')).consoleCommand,
   'vm exec': async () => (await import('./vm/exec.ts')).execCommand,
   'vm ip': async () => (await import('./vm/ip.ts')).ipCommand,

@@ -5,6 +5,7 @@ import type { Vm } from '../../mgmt/api-types.ts'
 import type { ApiClient } from '../../tests/lib/api.ts'
 import { inRepo } from '../../tests/lib/paths.ts'
 import { SimService } from '../../tests/lib/service.ts'
+import { taskDone } from '../../tests/lib/tasks.ts'
 import { lqxVariables, Workstation } from '../../tests/lib/workstation.ts'
 import { installedFiles } from './bundle.ts'
 
@@ -42,6 +43,46 @@ it('expands and renames a disk, and prints devices and addresses', async () => {
   expect(await user.run('lqx vm ip shop --wait')).toBe((await vm('shop')).state.addresses[0])
 })
 
+it('accepts a disk by the name of its volume, and an adapter by its MAC address', async () => {
+  expect(await user.run('lqx vm disk list shop -c name,volumeName')).toBe('system\tshop-disk-1')
+  await user.run('lqx vm disk edit shop shop-disk-1 --size +1G --limits-iops 900')
+  await user.run('lqx vm disk edit shop SHOP-disk-1 --limits-mib-per-second 80')
+  await user.run('lqx vm nic edit shop "$(lqx vm nic list shop -c mac)" --name front')
+  const { disks, nics } = (await vm('shop')).config
+  expect([disks, nics]).toMatchObject([[{ sizeGiB: 4, limits: { iops: 900, mibPerSecond: 80 } }], [{ name: 'front' }]])
+})
+
+it('waits until a pending change can be confirmed, and until it is reverted', async () => {
+  const statusOf = async (command: string) => JSON.parse(await user.run(`lqx ${command} --json`))
+  const first = await statusOf('host edit sim-host --host-name first')
+  expect(first.status).toBe('waiting')
+  expect((await statusOf(`change revert ${first.id}`)).status).toBe('reverted')
+  const second = await statusOf('host edit sim-host --host-name second --no-wait')
+  expect(second.status).toBe('applying')
+  expect((await statusOf(`change confirm ${second.id}`)).status).toBe('confirmed')
+  const third = await statusOf('host edit second --host-name sim-host')
+  expect((await statusOf(`change confirm ${third.id}`)).status).toBe('confirmed')
+})
+
+it('prints the sentences of the timeline and the dates of snapshots in a pipe', async () => {
+  expect(await user.run('lqx timeline')).toMatch(/^\d{4}-\S+\t\w+\tsucceeded\t.*shop/m)
+  await user.run('lqx vm snapshot create shop dated')
+  expect(await user.run('lqx snapshot list')).toMatch(/^dated\tshop\t\d{4}-/)
+  await user.run('lqx vm snapshot delete shop dated --yes')
+})
+
+it('lists and downloads the files of a backup with one command', async () => {
+  const location = { type: 'nfs', server: 'nas:/backups' }
+  const target = { name: 'nas', location, passphrase: 'a passphrase for the tests' }
+  await taskDone(api, await api.post('/api/v1/backup-targets', target))
+  await user.run('lqx vm create files --disk 1G --memory 256M && lqx vm back-up files --backup-target nas')
+  expect(await user.run('lqx backup file list files /etc -c name')).toContain('hosts')
+  await user.run('lqx vm delete files --yes')
+  expect(await user.run('lqx backup file download files /etc/hosts')).toBe('127.0.0.1 localhost')
+  expect(await user.attempt('lqx backup file download files /etc/none')).toMatchObject({ code: 3 })
+  expect(await user.run('lqx file-restore list')).toBe('')
+})
+
 it('returns a Talos configuration as it was written, also from a file of PowerShell', async () => {
   const config = 'version: v1alpha1\r\nmachine:\r\n  type: worker # Zürich\r\n'
   user.write('node.yaml', Buffer.from(`\ufeff${config}`, 'utf16le'))
@@ -65,6 +106,8 @@ it.each([
   ['vm create x --image debian-13-cloud --user-data /dev/null', 2, /no user could log in/],
   ['vm create x --image debian-13-cloud --no-login --dry-run', 0, /name: x/],
   ['vm create x --image debian-13-cloud --template --dry-run', 0, /name: x/],
+  ['--help-all', 0, /former-site/],
+  ['vm --help-all', 0, /clone/],
   ['effective-access list', 0, /admin/],
   ['check vms shop', 0, /^OK - 1 of 1 VMs running \| running=1/],
   ['check vms shop node', 2, /^CRITICAL - node: off/],

@@ -1,12 +1,12 @@
 import { type Command, Option } from 'commander'
-import type { Cluster } from '../../mgmt/api-types.ts'
+import type { Change, Cluster, Vm } from '../../mgmt/api-types.ts'
 import { isOnlyUnderWay } from '../../mgmt/src/vms/hardware/under-way.rules.ts'
 import { hasCode } from '../client/errors.ts'
 import { type CommandSpec, nameFieldOf } from '../commands/derive.ts'
 import { isValues, keepCurrent, UsageError, type Values, valueAt } from '../commands/values.ts'
 import { report } from './exit.ts'
 import { table } from './format.ts'
-import { COLUMNS, DEFAULT_LIMITS, DOCUMENTS } from './listings.ts'
+import { ARRANGED, COLUMNS, DEFAULT_LIMITS, DOCUMENTS } from './listings.ts'
 import {
   addFields,
   BODY_OPTION,
@@ -18,9 +18,11 @@ import {
   unset,
   wholeNumber,
 } from './options.ts'
+import { finishChange, prepareConfirmation } from './pending-change.ts'
 import { Session, segment } from './session.ts'
 import { confirm, printDocument, say } from './terminal.ts'
 import { VERDICTS } from './verdicts.ts'
+import { deviceNamed } from './vm/device-names.ts'
 
 interface Call {
   spec: CommandSpec
@@ -70,8 +72,8 @@ async function merge({ client, options }: Session, { spec, path, query, body }: 
   }
   // A disk or network adapter can only be read as a part of its VM. This also reports an unknown VM or host.
   const [, owner, list = '', name = ''] = /^(\/(?:vms|hosts)\/[^/]+)(?:\/(disks|nics)\/(.+))?/.exec(path) ?? []
-  const devices = (valueAt(owner && (await client.get(owner)), ['config', list]) ?? []) as Values[]
-  const device = devices.find(each => [each.id, String(each.name).toLowerCase()].includes(name.toLowerCase()))
+  const vm = owner && (await client.get<Vm>(owner))
+  const device = vm && list && (await deviceNamed(client, vm, list as 'disks' | 'nics', decodeURIComponent(name)))
   keepCurrent(spec.method, spec.fields, body, device)
   return undefined
 }
@@ -86,6 +88,7 @@ async function hasLeft({ client }: Session, { spec }: Call, hostId: unknown, err
 async function change(session: Session, call: Call, subject: string): Promise<void> {
   const { spec, path, query, body } = call
   const { client, options } = session
+  if (spec.id === 'confirmPendingChange') await prepareConfirmation(session, path)
   const etag = (await merge(session, call)) ?? '*'
   if (body) await requireFields(spec.fields, body)
   const content = spec.sends === 'file' ? await (await import('./files.ts')).fileBody(String(options.file)) : { body }
@@ -98,15 +101,12 @@ async function change(session: Session, call: Call, subject: string): Promise<vo
       if (options.json) session.show(result)
     })
   }
+  if (status === 202 && result?.confirmWithinSeconds) return finishChange(session, result as unknown as Change)
   const isEcho = (spec.method !== 'POST' || result?.config !== undefined) && !query.dryRun
   if (options.json || !isEcho) session.show(result)
   const problem = VERDICTS[spec.id]?.(result as never)
   if (problem) throw new Error(`The test failed. ${problem}`)
-  if (status === 202 && result?.confirmWithinSeconds) {
-    say(
-      `This change reverts unless you confirm it within ${result.confirmWithinSeconds} s: lqx change confirm ${result.id}`,
-    )
-  } else if (isEcho || result === undefined || spec.id in VERDICTS)
+  if (isEcho || result === undefined || spec.id in VERDICTS)
     say(`${subject}: ${query.dryRun ? 'would succeed' : 'done'}`)
   if (valueAt(result, ['state', 'restartRequired']))
     say(
@@ -130,7 +130,11 @@ async function perform(session: Session, call: Call, subject: string): Promise<v
   }
   const document = session.options.json ? undefined : DOCUMENTS[spec.id]
   if (document) return printDocument(String(valueAt(await read(session, call), [document])))
-  if (spec.method === 'GET') return session.show(await read(session, call), columns)
+  if (spec.method === 'GET') {
+    const result = await read(session, call)
+    const arrange = session.options.json ? undefined : ARRANGED[spec.id]
+    return session.show(arrange?.(result as never) ?? result, columns)
+  }
   await change(session, call, subject).catch(error => {
     const wanted = POWER_AFTER[spec.id]
     if (!wanted || !hasCode(error, 'illegal_state') || error.details.power !== wanted) throw error

@@ -4,7 +4,7 @@ import { afterAll, expect, it, vi } from 'vitest'
 import { inRepo } from '../../tests/lib/paths.ts'
 import { operationsOf } from '../commands/openapi.ts'
 import { buildInfo } from './bundle.ts'
-import { SECTIONS, SUBGROUPS } from './groups.ts'
+import { COMMON, SECTIONS, SUBGROUPS } from './groups.ts'
 import { DAILY } from './help/daily.ts'
 import { nameOf } from './help/describe.ts'
 import { VERDICTS } from './verdicts.ts'
@@ -19,6 +19,13 @@ const all = below(root)
 
 it('every top-level command has a heading; add it to SECTIONS in groups.ts', () => {
   expect(root.commands.filter(each => !each.helpGroup()).map(nameOf)).toEqual([])
+})
+
+it('the first page of the help fits a screen of 80 by 24', () => {
+  const lines = root.helpInformation().trimEnd().split('\n')
+  expect(lines.length).toBeLessThan(24)
+  expect(lines.filter(line => line.length > 80)).toEqual([])
+  for (const name of [...COMMON, '--help-all']) expect(lines.join('\n')).toContain(`\n  ${name} `)
 })
 
 it('every command and group has a description; add it to SUBGROUPS in groups.ts', () => {

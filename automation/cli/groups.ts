@@ -1,4 +1,4 @@
-/** The first page of the help: headings, and what each command is for. */
+/** The list of `lqx --help-all`: headings, and what each command is for. */
 export const SECTIONS: Record<string, Record<string, string>> = {
   'Getting started:': {
     login: 'Log in to a host or cluster',
@@ -38,7 +38,7 @@ export const SECTIONS: Record<string, Record<string, string>> = {
     backup: 'List, browse and restore backups',
     'backup-job': 'Backup schedules',
     'backup-target': 'Where backups are stored',
-    'file-restore': 'Single files from backups',
+    'file-restore': 'Backups that are open for browsing',
     replication: 'Replication of VMs to another host or site',
     'replication-target': 'Pools that can take replicas',
     'standby-vm': 'Standby VMs at another site',
@@ -85,8 +85,27 @@ export const SECTIONS: Record<string, Record<string, string>> = {
   },
 }
 
+/** What `lqx --help` lists, so that it fits one screen. */
+export const COMMON = [
+  'login',
+  'vm',
+  'image',
+  'volume',
+  'pool',
+  'network',
+  'backup',
+  'backup-job',
+  'host',
+  'cluster',
+  'task',
+  'alert',
+  'user',
+  'api',
+]
+
 /** The groups within those. One with a single command has the description of that command. */
 export const SUBGROUPS: Record<string, string> = {
+  'backup file': 'Single files from the backup of a VM',
   'backup-target drive': 'USB drives that take turns as a target',
   'backup-target settings': 'Restore the settings of hosts and clusters',
   'certificate acme': 'Certificates from an ACME server',

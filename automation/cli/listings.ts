@@ -1,3 +1,5 @@
+import type { Alert } from '../../mgmt/api-types.ts'
+
 /** The default columns of a list, by operation. Those of other lists are guessed. */
 export const COLUMNS: Record<string, string> = {
   listVms: 'name,power,cpus,memoryMiB,hostName,addresses,tags,protections',
@@ -18,7 +20,11 @@ export const COLUMNS: Record<string, string> = {
   listSiteDependents: 'kind,name,id',
   listDeletedItems: 'id,name,type,createdAt,deletedBy,expiresAt,usedBytes',
   listTasks: 'id,status,createdAt,requestor,title',
-  listAlerts: 'id,severity,raisedAt,resource,title',
+  listAlerts: 'id,severity,status,raisedAt,resource,title',
+  getTimeline: 'at,kind,status,sentence',
+  listSnapshots: 'name,vmName,createdAt,sizeBytes,expiresAt',
+  listVmSnapshots: 'name,createdAt,sizeBytes,memory,expiresAt,description',
+  listPendingChanges: 'id,status,remainingSeconds,title,reason',
   listNotificationChannels: 'name,type,enabled,minSeverity,status,server,lastSentAt',
   listAuditRecords: 'at,who,action,outcome,target',
   listLogEntries: 'at,identifier,message',
@@ -35,3 +41,13 @@ export const DEFAULT_LIMITS: Record<string, number> = {
 
 /** Responses that are the text of a file, and the field that has it. */
 export const DOCUMENTS: Record<string, string> = { getVmUserData: 'userData' }
+
+const statusOf = ({ endedAt, acknowledged }: Alert) => (endedAt ? 'resolved' : acknowledged ? 'acknowledged' : 'active')
+
+/** How a list is sorted and completed for a table, by operation. */
+export const ARRANGED: Record<string, (items: never) => unknown[]> = {
+  listAlerts: (alerts: Alert[]) =>
+    alerts
+      .map(alert => ({ ...alert, status: statusOf(alert) }))
+      .sort((a, b) => Number(a.endedAt !== null) - Number(b.endedAt !== null)),
+}

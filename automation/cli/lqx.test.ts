@@ -216,7 +216,7 @@ describe('commands', () => {
   })
 
   it('can all be defined, without a conflict of names or options', async () => {
-    expect(await user.run(`lqx --help $(lqx __complete '')`)).toContain('Virtual machines:')
+    expect(await user.run(`lqx --help-all $(lqx __complete '')`)).toContain('Virtual machines:')
   })
 })
 

@@ -30,7 +30,15 @@ export function addFields(command: Command, fields: Field[], showsDefault = true
   for (const field of fields) {
     const { flag, type, secret } = field
     const option = (flags: string, help = helpFor(field, fields, showsDefault)) => new FieldOption(field, flags, help)
-    const placeholder = field.unit ? 'size' : field.fields ? 'key=value,...' : field.reference ? 'name' : type
+    const placeholder = field.unit
+      ? 'size'
+      : field.fields
+        ? 'key=value,...'
+        : field.reference
+          ? 'name'
+          : field.words
+            ? 'list'
+            : type
     if (type === 'boolean') command.addOption(option(`--${flag}`)).addOption(option(`--no-${flag}`).hideHelp())
     else if (!secret) command.addOption(option(`--${flag} <${placeholder}>`).argParser(collect))
     if (secret) command.addOption(option(`--${flag}-file <file>`))

@@ -4,7 +4,7 @@ import { BY_HAND, EXTENDED } from './by-hand.ts'
 import { paths } from './completion.ts'
 import { derive } from './derived.ts'
 import { SECTIONS } from './groups.ts'
-import { describeCommand, describeGroup } from './help/describe.ts'
+import { describeCommand, describeGroup, describeRoot } from './help/describe.ts'
 
 const ALIASES: Record<string, string[]> = {
   list: ['ls'],
@@ -74,5 +74,6 @@ export async function programFor(args: string[]): Promise<Command> {
   const summaries: Record<string, string> = Object.assign({}, ...Object.values(SECTIONS))
   for (const group of root.commands) group.description(group.description() || (summaries[group.name()] ?? ''))
   finish(root)
-  return withCommonOptions(root)
+  describeRoot(withCommonOptions(root))
+  return root
 }

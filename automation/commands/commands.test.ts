@@ -5,7 +5,7 @@ import { inRepo } from '../../tests/lib/paths.ts'
 import { details, table } from '../cli/format.ts'
 import { deriveCommands } from './derive.ts'
 import { snippetsOf } from './snippets.ts'
-import { keepCurrent, parseSize } from './values.ts'
+import { keepCurrent, parseJson, parseSize, parseValue } from './values.ts'
 
 const specs = deriveCommands(JSON.parse(readFileSync(inRepo('mgmt/openapi.json'), 'utf8')))
 const commands = specs.filter(({ words }) => words)
@@ -33,6 +33,31 @@ describe('derived commands', () => {
       2048, 2048, 2048, 2048, 512,
     ])
     expect(() => parseSize('500M', 'GiB', '--disk')).toThrow('not a whole number of GiB')
+  })
+
+  it('take plain addresses where the API takes a list or a word', () => {
+    const parsed = (flag: string, ...texts: string[]) => {
+      const field = specs.find(({ id }) => id === 'cloneVm')?.fields.find(each => each.flag === flag)
+      return field && parseValue(field, texts)
+    }
+    const [a, b] = ['192.0.2.5/24', '2001:db8::5/64']
+    expect(parsed('addresses', 'dhcp')).toBe('dhcp')
+    expect(parsed('addresses', a)).toEqual([a])
+    for (const texts of [[a, b], [`${a}, ${b}`], [JSON.stringify([a, b])]])
+      expect(parsed('addresses', ...texts)).toEqual([a, b])
+    expect(parsed('other-addresses', 'dhcp', `${a},${b}`)).toEqual(['dhcp', [a, b]])
+  })
+
+  it.each([
+    [' \n', 'it is empty'],
+    ['{"password": "secret"', 'it ends too early'],
+    ['{\n  "password": "secret",\n}', 'remove the comma before line 3, column 1'],
+    ['{"tags": ["secret",]}', 'remove the comma before line 1, column 20'],
+    ['// secret\n{}', 'JSON allows no comment (line 1, column 1)'],
+    ['{\n  "password": secret\n}', 'see line 2, column 15'],
+    ['{} secret', 'see line 1, column 4'],
+  ])('say where %j is not JSON, without quoting it', (text, fault) => {
+    expect(() => parseJson(text, '--body')).toThrow(`--body is not valid JSON: ${fault}.`)
   })
 
   it('keep the rest of an object, unless its type changes', () => {

@@ -1,4 +1,12 @@
-import { type ApiDocument, choicesOf, itemVariantsOf, type Property, propertiesOf, variantsOf } from './openapi.ts'
+import {
+  type ApiDocument,
+  choicesOf,
+  itemVariantsOf,
+  type Property,
+  propertiesOf,
+  type Schema,
+  variantsOf,
+} from './openapi.ts'
 
 /** A query parameter or a value of a body, as a command-line option. */
 export interface Field {
@@ -12,6 +20,8 @@ export interface Field {
   list?: true
   /** An object with any keys, which can be given as `key=value` once for each. */
   pairs?: true
+  /** It is a list of texts, or else one of these words, such as `dhcp`. */
+  words?: string[]
   /** Only read from a file or a prompt, because other users can see arguments. */
   secret?: true
   /** Can also be read from a file. */
@@ -45,6 +55,12 @@ function typeOf(types: unknown[], choices: string[]): Field['type'] {
   return isAll('string') ? 'text' : 'json'
 }
 
+function wordsBesideList(document: ApiDocument, variants: Schema[]): string[] {
+  const lists = variants.filter(({ type }) => type === 'array')
+  const hasTexts = lists.length > 0 && itemVariantsOf(document, lists).every(({ type }) => type === 'string')
+  return hasTexts ? choicesOf(variants.filter(each => !lists.includes(each))) : []
+}
+
 /** Nested objects are flattened: `cloudInit.user` is `--cloud-init-user`. */
 export function fieldsOf(document: ApiDocument, properties: Property[], parents: string[] = []): Field[] {
   return properties.flatMap(({ name, schema, required }): Field | Field[] => {
@@ -70,6 +86,7 @@ export function fieldsOf(document: ApiDocument, properties: Property[], parents:
             items.map(each => each.type),
             choices,
           )
+    const words = wordsBesideList(document, items)
     const unit = type === 'number' ? (/(Bytes|MiB|GiB)$/.exec(name)?.[0] as Unit | undefined) : undefined
     const reference = first['x-reference'] ?? items[0]?.['x-reference']
     const short = unit ? name.slice(0, -unit.length) : reference ? name.replace(/Id(s?)$/, '$1') : name
@@ -87,6 +104,7 @@ export function fieldsOf(document: ApiDocument, properties: Property[], parents:
       ...(first.type === 'object' && type === 'json' && { pairs: true }),
       ...((variants.some(each => each.writeOnly) || SECRET_NAME.test(name)) && { secret: true }),
       ...(type === 'text' && (items[0]?.maxLength ?? 0) >= LONG_TEXT && { long: true }),
+      ...(words.length > 0 && { words }),
       ...(unit && { unit }),
       ...(type !== 'boolean' && choices.length > 0 && { choices }),
       ...(inner.length > 0 && { fields: fieldsOf(document, inner) }),

@@ -19,12 +19,39 @@ export function setAt(root: Values, [key = '', ...rest]: string[], value: unknow
   }
 }
 
+/** Whether more text could make it valid JSON. */
+function beginsJson(text: string): boolean {
+  try {
+    JSON.parse(text)
+    return true
+  } catch (error) {
+    const { message } = error as Error
+    return message.startsWith('Unexpected end') || Number(/ JSON at position (\d+)/.exec(message)?.[1]) >= text.length
+  }
+}
+
+/** The parser's message may quote a secret, and often has no position. */
+function faultIn(text: string): string {
+  if (text.trim() === '') return 'it is empty'
+  if (beginsJson(text)) return 'it ends too early'
+  let [valid, invalid] = [0, text.length]
+  while (invalid - valid > 1) {
+    const middle = Math.floor((valid + invalid) / 2)
+    if (beginsJson(text.slice(0, middle))) valid = middle
+    else invalid = middle
+  }
+  const before = text.slice(0, valid)
+  const lines = before.split('\n')
+  const place = `line ${lines.length}, column ${(lines.at(-1) ?? '').length + 1}`
+  if (/^(#|\/[/*])/.test(text.slice(valid))) return `JSON allows no comment (${place})`
+  return /,\s*[\]}]$/.test(text.slice(0, invalid)) ? `remove the comma before ${place}` : `see ${place}`
+}
+
 export function parseJson(text: string, source: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    // The parser's message would quote the text, which may contain a secret.
-    throw new UsageError(`${source} is not valid JSON.`)
+    throw new UsageError(`${source} is not valid JSON: ${faultIn(text)}.`)
   }
 }
 
@@ -56,6 +83,7 @@ export function parseObject({ flag, fields = [] }: Field, text: string, main?: s
 function parseItem(field: Field, text: string): unknown {
   const invalid = (expected: string) => new UsageError(`--${field.flag}: "${text}" is not ${expected}.`)
   if (field.choices && !field.choices.includes(text)) throw invalid(`one of ${field.choices.join(', ')}`)
+  if (field.words && !/^[["]/.test(text)) return field.words.includes(text) ? text : text.split(/,\s*/)
   switch (field.type) {
     case 'text':
       return text
@@ -77,7 +105,7 @@ function parseItem(field: Field, text: string): unknown {
 export function parseValue(field: Field, texts: string[]): unknown {
   if (field.pairs && texts.every(text => /^[^{].*=/.test(text)))
     return Object.fromEntries(texts.map(text => text.split(/=(?=[^=]*$)/)))
-  if (!field.list) return parseItem(field, texts.at(-1) ?? '')
+  if (!field.list) return parseItem(field, field.words ? texts.join() : (texts.at(-1) ?? ''))
   const hasOwnCommas = field.long || field.type === 'object' || field.type === 'json'
   return texts.flatMap(text => {
     // An IPv6 address may begin with a bracket too.

@@ -138,7 +138,7 @@ onContainers('a Debian guest', { name: 'real-guest', tolerated: QUORUM_FAULTS },
 
     it('is cloned with a static address, and answers there', async () => {
       await run('sync')
-      await lqx(`vm clone db twin --linked --addresses '["10.90.0.50/24"]' --start`)
+      await lqx(`vm clone db twin --linked --addresses 10.90.0.50/24 --start`)
       await booted('twin')
       expect(await run('ip route get 203.0.113.1', 'twin')).toContain('via 10.90.0.1 dev eth0 src 10.90.0.50')
       expect(await run("bash -c 'head -c 7 </dev/tcp/10.90.0.50/22'")).toBe('SSH-2.0')

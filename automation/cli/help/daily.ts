@@ -92,10 +92,14 @@ export const DAILY: Record<string, ShortHelp> = {
       snapshot: 'clone this snapshot instead of the current state',
       host: 'host for the clones (default: that of the source)',
       pool: 'pool for their disks (default: that of the source)',
-      addresses: 'if the source has a static address: one for each clone, or dhcp',
+      addresses: 'a static address for each clone, separated by commas, or dhcp',
       start: 'start the clones',
     },
-    examples: ['debian-base web --start', 'debian-base test --count 5 --linked'],
+    examples: [
+      'debian-base web --start',
+      'debian-base test --count 5 --linked',
+      'debian-base db --addresses 192.0.2.20/24 --gateways 192.0.2.1',
+    ],
   },
   'vm migrate': {
     summary: 'Migrate VMs to another host, live if they are running',
@@ -134,7 +138,7 @@ export const DAILY: Record<string, ShortHelp> = {
     options: {
       size: 'size of the new disk, such as 100G',
       name: 'a name for the disk, to use in other commands',
-      pool: 'where to store it (default: local storage)',
+      pool: 'where to store it (default: the pool of the first disk)',
       volume: 'attach this volume instead of creating one',
     },
     examples: ['db --size 100G --name data', 'db --volume archive'],
@@ -181,15 +185,20 @@ export const DAILY: Record<string, ShortHelp> = {
     },
     examples: ['nas BACKUP_ID --name web-restored', 'nas BACKUP_ID --replace-vm web --start'],
   },
+  'backup file list': { summary: 'List a folder in the newest backup of a VM', examples: ['web /etc/nginx'] },
+  'backup file download': {
+    summary: 'Download a file, or a folder as an archive, from the newest backup of a VM',
+    examples: ['web /etc/nginx/nginx.conf -o nginx.conf', 'web /var/www --format tar -o www.tar'],
+  },
   'host list': { summary: 'List hosts', options: { columns: true, json: true }, examples: ['--columns name,status'] },
   'host enter-maintenance': {
-    summary: 'Enter maintenance mode, which migrates or shuts down the VMs',
+    summary: 'Enter maintenance mode, which migrates the VMs to other hosts',
     options: {
-      'move-vms': 'migrate VMs on shared storage instead of shutting them down',
-      'copy-disks': 'with --move-vms, also migrate running VMs on local storage',
-      'max-shutdowns': 'fail if more than this many VMs would be shut down',
+      'copy-disks': 'also migrate running VMs on local storage',
+      'max-shutdowns': 'shut down up to this many VMs that cannot migrate',
+      'accept-loss': true,
     },
-    examples: ['alpha --move-vms --copy-disks --max-shutdowns 0'],
+    examples: ['alpha', 'alpha --copy-disks'],
   },
   'host exit-maintenance': {
     summary: 'Exit maintenance mode, start the VMs that it shut down, and migrate the others back',

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { SUBGROUPS } from '../groups.ts'
+import { COMMON, SUBGROUPS } from '../groups.ts'
 import { DAILY, type ShortHelp } from './daily.ts'
 
 /** Such as `vm disk add`. */
@@ -15,9 +15,26 @@ function shorten(command: Command, texts: NonNullable<ShortHelp['options']>, hel
   command.configureHelp({ visibleOptions: () => [...listed, helpAll] })
 }
 
+/** Every command takes the option. It shows the help without what has shortened it. */
+function addHelpAll(command: Command, description: string): Option {
+  const [helpAll, complete] = [new Option('--help-all', description).hideHelp(), command.configureHelp()]
+  command.addOption(helpAll).on('option:help-all', () => command.configureHelp(complete).help())
+  return helpAll
+}
+
+/** Call it last: commands inherit the settings of the help when they are created. */
+export function describeRoot(root: Command): void {
+  const helpAll = addHelpAll(root, 'list all commands, such as schedule, router and project')
+  root.configureHelp({
+    ...root.configureHelp(),
+    visibleOptions: () => [helpAll, ...root.options.filter(({ long }) => long === '--version')],
+    visibleCommands: () => COMMON.flatMap(name => root.commands.find(each => each.name() === name) ?? []),
+    groupItems: (_, visible) => new Map([[visible[0] instanceof Option ? 'Options:' : 'Common commands:', visible]]),
+  })
+}
+
 export function describeCommand(command: Command): void {
-  const helpAll = new Option('--help-all', 'list all options').hideHelp()
-  command.addOption(helpAll).on('option:help-all', () => command.configureHelp({}).help())
+  const helpAll = addHelpAll(command, 'list all options')
   const name = nameOf(command)
   const daily = DAILY[name]
   if (!daily) return
@@ -35,7 +52,9 @@ export function describeGroup(group: Command): void {
   const [first, ...others] = group.commands
   const inherited = others.length === 0 ? first?.summary() || first?.description() : undefined
   if (!group.description()) group.description(SUBGROUPS[nameOf(group)] ?? inherited ?? '')
-  if (group.parent && group.commands.length > LONG_LIST) listDailyFirst(group)
+  if (!group.parent) return
+  addHelpAll(group, 'list all commands')
+  if (group.commands.length > LONG_LIST) listDailyFirst(group)
 }
 
 function listDailyFirst(group: Command): void {

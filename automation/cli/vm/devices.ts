@@ -8,6 +8,7 @@ import { formatBytes } from '../format.ts'
 import { COLUMNS_OPTION } from '../options.ts'
 import { Session, segment } from '../session.ts'
 import { say } from '../terminal.ts'
+import { deviceNamed, volumeNameOf } from './device-names.ts'
 
 async function namesById({ client }: Session, path: string): Promise<Map<string | undefined, string>> {
   return new Map((await client.list<{ id: string; name: string }>(path)).map(({ id, name }) => [id, name]))
@@ -22,8 +23,11 @@ export function listDisksCommand(command: Command): void {
       const session = new Session(command)
       const { config } = await session.client.get<Vm>(`/vms/${segment(vm)}`)
       const pools = await namesById(session, '/pools')
-      const disks = config.disks.map(disk => ({ name: null, ...disk, poolName: pools.get(disk.poolId) }))
-      session.show(disks, 'name,sizeGiB,bus,poolName,serial,id')
+      const disks = config.disks.map(async disk => {
+        const volumeName = await volumeNameOf(session.client, disk)
+        return { name: null, ...disk, volumeName, poolName: pools.get(disk.poolId) }
+      })
+      session.show(await Promise.all(disks), 'name,volumeName,sizeGiB,bus,poolName,serial,id')
     })
 }
 
@@ -43,13 +47,13 @@ export function listNicsCommand(command: Command): void {
 
 type Disk = Vm['config']['disks'][number]
 
-function disksNamed(vm: Vm, names: readonly string[]): Disk[] {
-  const disks = names.map(name => {
-    const disk = vm.config.disks.find(each => [each.id, each.name?.toLowerCase()].includes(name.toLowerCase()))
+async function disksNamed({ client }: Session, vm: Vm, names: readonly string[]): Promise<Disk[]> {
+  const disks = names.map(async name => {
+    const disk = await deviceNamed(client, vm, 'disks', name)
     if (!disk) throw failure('not_found', `${vm.name} has no disk "${name}". See "lqx vm disk list ${vm.name}".`)
     return disk
   })
-  return [...new Set(disks)]
+  return [...new Set(await Promise.all(disks))]
 }
 
 /** `size` is such as `40G`, or `+10G` to add to the current size. */
@@ -74,7 +78,7 @@ export function editDiskCommand(command: Command, spec: CommandSpec): void {
     const path = `/vms/${segment(vm)}`
     if (!['size', 'extendFileSystem', 'boot'].some(key => key in options)) return await runDerived(command, spec)
     const { body: current, etag } = await client.request<Vm>('GET', path)
-    const disks = disksNamed(current, names)
+    const disks = await disksNamed(session, current, names)
     if (options.boot) {
       const ordered = new Set([...disks, ...current.config.disks])
       await client.change('PATCH', path, { body: { disks: [...ordered].map(({ id }) => ({ id })) }, etag })
