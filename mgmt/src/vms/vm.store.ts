@@ -2,6 +2,8 @@ import { ApiError, notFound } from '../core/api/errors.ts'
 import { type CachedRecords, cachedRecords } from '../core/kinds/cached-records.ts'
 import type { StoredRecord } from '../core/kinds/declarations.ts'
 import { openKind, type RecordKeeper } from '../core/kinds/kind-store.ts'
+import { claimAmong } from '../core/kinds/names.ts'
+import type { Write } from '../core/kinds/transaction.ts'
 import { vmKind } from '../model/vms/vm.kind.ts'
 import type { VmConfig } from '../model/vms/vm.schema.ts'
 
@@ -12,6 +14,8 @@ export interface VmRecords extends CachedRecords<VmConfig> {
   complete(): Iterable<StoredVm>
   /** Throws `not_found`, but `unavailable` until `load` has succeeded: the VM would appear to be deleted. */
   known(id: string): StoredVm
+  /** The part of a commit that gives a VM a static address. */
+  claimAddress(): Promise<Write>
 }
 
 export function vmRecords(core: RecordKeeper): VmRecords {
@@ -24,6 +28,7 @@ export function vmRecords(core: RecordKeeper): VmRecords {
       await records.load(signal)
       isLoaded = true
     },
+    claimAddress: () => claimAmong(core.store, 'addresses'),
     complete() {
       if (!isLoaded) throw stillLoading()
       return records.all()

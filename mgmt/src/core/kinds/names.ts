@@ -59,3 +59,12 @@ export async function claimName<C>(
 
 export const releaseName = (kind: Kind, { name, projectId }: Resource<unknown>): Write =>
   hasNameKeys(kind) ? { operations: [{ op: 'delete', key: nameKey(kind.name, name, projectId) }] } : {}
+
+/**
+ * The part of a commit that adds a value which has to be unique like a name, such as an address. Get it before reading the
+ * others: the commit is repeated if one is added in between.
+ */
+export async function claimAmong(store: Store, what: string): Promise<Write> {
+  const key = sentinelKey('names', what)
+  return { operations: [{ op: 'put', key, value: {} }], reads: [await asItIs(store, key)], isContended: true }
+}

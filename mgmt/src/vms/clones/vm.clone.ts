@@ -1,5 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { allOf } from '../../core/kinds/transaction.ts'
 import { newId } from '../../core/lib/id.ts'
 import { together } from '../../core/lib/together.ts'
 import { checkLoss } from '../../core/loss/check-loss.ts'
@@ -205,7 +206,9 @@ export async function cloneVm(
     const create = async (config: VmConfig, index: number) => {
       const { projectId, hostId } = original
       const clone = { id: newId(), name: names[index] ?? name, projectId, config, phase: 'creating', hostId } as const
-      clones[index] = await records.create(clone, { together: joiningGroupsOf(core, original.id, clone) })
+      const claiming = () => context.checks.staticAddresses({ projectId, configs: [config], fieldOf: addressField })
+      const steps = [joiningGroupsOf(core, original.id, clone), claiming]
+      clones[index] = await records.create(clone, { together: allOf(steps) })
     }
     await together(configs.map(create))
     const more = clones.map(({ id, name }) => ({ kind: 'vms', id, name }) as const)

@@ -54,6 +54,19 @@ it('an overlay network assigns the static address, and it comes first in the lis
   expect((await api.get(`/vms/${id}`)).state.addresses).toEqual(['198.51.100.30', '10.88.0.50'])
 })
 
+it('of simultaneous requests for one address, only one gets it', async () => {
+  const address = '198.51.100.77/24'
+  for (const name of ['first', 'second', 'model']) await api.createVm(vm(name, 'uplink', {}))
+  const responses = await Promise.all([
+    ...['third', 'fourth'].map(name => api.send('POST', '/vms', vm(name, 'same-wire', at(address)))),
+    ...['first', 'second'].map(name => api.send('PATCH', `/vms/${name}`, { cloudInit: at(address) })),
+    api.send('POST', '/vms/model/actions/clone', { name: 'fifth', addresses: [address], gateways: [] }),
+  ])
+  const refused = responses.filter(({ statusCode }) => statusCode >= 300)
+  expect(refused.map(each => each.json().code)).toEqual(Array(4).fill('in_use'))
+  for (const each of responses) if (each.statusCode === 202) await api.completed(Promise.resolve(each))
+})
+
 it('a disconnected adapter may have the address of another VM, and cannot be connected with it', async () => {
   await api.createVm(vm('spare', 'uplink', at('198.51.100.20/24'), { connected: false }))
   expect(await refusal('PATCH', '/vms/spare/nics/front', { connected: true })).toMatch(/belongs to "db"/)

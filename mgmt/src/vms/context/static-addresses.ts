@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import { type InProject, isSameProject, projectIdOf } from '../../core/api/project-id.ts'
+import type { Write } from '../../core/kinds/transaction.ts'
 import { networksOf } from '../../model/guest/networks.rules.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { addressesIn, type StaticClaim } from '../../network/addresses/book.rules.ts'
@@ -33,12 +34,15 @@ function claimsOf({ nics, cloudInit, template }: Addressed, projectId: string) {
   })
 }
 
-/** Returns the check that every request passes which gives a guest a static address, or connects one that has it. */
+/**
+ * Returns the check that every request passes which gives a guest a static address, or connects one that has it. As a step
+ * of the commit, it also refuses the second of two simultaneous requests for an address, on whichever hosts they run.
+ */
 export function staticAddressCheck(
   records: VmRecords,
   networks: Pick<NetworkPort, 'addressBook'>,
   reports: Pick<GuestReports, 'of'>,
-): (check: StaticCheck) => Promise<void> {
+): (check: StaticCheck) => Promise<Write> {
   /** A guest could report any address, so that only binds its own project. Only its host knows it. */
   const whyReported = (claim: StaticClaim) => {
     for (const vm of claim.isInUse ? records.all() : []) {
@@ -66,7 +70,9 @@ export function staticAddressCheck(
           (!isInUseToo || wasInUse || !isInUse),
       )
     const changed = wanted.filter(({ claim }) => !isHeld(claim, true))
-    if (changed.length === 0) return
+    if (changed.length === 0) return {}
+    // Before the book, so that an address that is added in between fails the commit.
+    const write = await records.claimAddress()
     const book = await networks.addressBook()
     for (const { claim, adapter, nics } of changed) {
       const refusal = (code: 'invalid_request' | 'in_use', message: string) =>
@@ -83,5 +89,6 @@ export function staticAddressCheck(
       if (taken !== undefined)
         throw refusal('in_use', `${taken} Choose another, or leave the network adapter disconnected.`)
     }
+    return write
   }
 }

@@ -16,7 +16,7 @@ import type { FolderService } from '../folders/folder.service.ts'
 import type { GuestReports } from '../guest/reports.ts'
 import { whyNoHugePages } from '../hardware/hardware.rules.ts'
 import type { VmRecords } from '../vm.store.ts'
-import { type StaticCheck, staticAddressCheck } from './static-addresses.ts'
+import { staticAddressCheck } from './static-addresses.ts'
 import { refuseHeld, type VolumeHolders } from './volume-holders.ts'
 
 /** A random MAC address in the range that QEMU and libvirt use for guests. */
@@ -44,7 +44,7 @@ export interface Checks {
   /** The host has the pool, and the pool supports such volumes; without an id it uses its own. */
   pool(poolId: string | undefined, provisioning?: Provisioning): Promise<void>
   addresses: NetworkPort['checkAddresses']
-  staticAddresses(check: StaticCheck): Promise<void>
+  staticAddresses: ReturnType<typeof staticAddressCheck>
   /** The gateway and the DNS servers that a NAT or overlay network tells its guests. */
   routing: NetworkPort['routingOf']
   /** With `vm`, also that its security groups can be enforced there. */

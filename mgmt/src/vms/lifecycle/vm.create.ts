@@ -2,6 +2,7 @@ import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { allOf, type Step } from '../../core/kinds/transaction.ts'
 import { newId } from '../../core/lib/id.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
@@ -178,7 +179,8 @@ export async function createVm(
   const hasCeilings = !by.isMember
   const disks = hasCeilings ? wanted.disks.map(withDiskCeiling) : wanted.disks
   const fields = { name, projectId, hostId, config: hasCeilings ? withCpuCeiling(config) : config }
-  return await buildVm(context, fields, spec, async (vm, task) => {
+  const together = () => context.checks.staticAddresses({ projectId, configs: [config] })
+  return await buildVm(context, fields, { ...spec, together }, async (vm, task) => {
     if (by.because !== undefined) task.log(by.because)
     if (answers) await tools.windowsSetups.put(vm.id, { answers })
     await bringMedia(tools, vm, task)
@@ -196,6 +198,7 @@ export async function buildVm(
     title,
     by,
     sourceId,
+    together = () => ({}),
     ...locked
   }: {
     kind: string
@@ -203,6 +206,8 @@ export async function buildVm(
     by: Requestor
     /** The VM that it is a copy of, whose security groups it joins. */
     sourceId?: string | undefined
+    /** A further part of the commit that creates its record. */
+    together?: Step
     volumeIds?: string[]
     more?: ResourceRef[]
   },
@@ -210,7 +215,8 @@ export async function buildVm(
 ): Promise<{ task: Task; vmId: string }> {
   const { core, records, observer } = context
   const record = { ...fields, id: fields.id ?? newId(), phase: 'creating' } as const
-  const vm = await records.create(record, sourceId ? { together: joiningGroupsOf(core, sourceId, record) } : {})
+  const steps = sourceId ? [together, joiningGroupsOf(core, sourceId, record)] : [together]
+  const vm = await records.create(record, { together: allOf(steps) })
   core.events.resource('vms', vm.id, 'created')
   const run = async (task: TaskContext) => {
     try {

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { RecordChange } from '../../core/kinds/kind-store.ts'
+import type { Step } from '../../core/kinds/transaction.ts'
 import { checkLoss } from '../../core/loss/check-loss.ts'
 import type { StoredCloudInit } from '../../model/guest/cloud-init.schema.ts'
 import { usesIgnition } from '../../model/guest/raw-user-data.rules.ts'
@@ -246,13 +247,17 @@ async function storeAndDefine(
   const changeMedia = async (path: string | null) => {
     if (isMediaChange && (power === 'running' || power === 'paused')) await driver.changeMedia(record.id, path)
   }
+  let claiming: Step = () => ({})
   const noting = (current: StoredVm) => {
     const next = typeof change === 'function' ? change(current) : change
+    const { projectId, config: before } = current
+    claiming = () =>
+      context.checks.staticAddresses({ projectId, configs: [next.config ?? before], before, isRestored: true })
     return next.config
       ? { ...next, config: notingAdapters(current.config, next.config, new Date().toISOString()) }
       : next
   }
-  const updated = await records.update(record.id, noting, revision)
+  const updated = await records.update(record.id, noting, revision, { together: () => claiming() })
   try {
     const spec = await tools.specOf(updated)
     await changeMedia(spec.cdromPath)
