@@ -4,10 +4,12 @@ import { BOOKING_MS, type Meters } from './meters.ts'
 
 /** Events come in bursts. */
 const PAUSE_MS = 1_000
+/** Each run reads all volumes and snapshots. */
+const ALLOCATIONS_PAUSE_MS = 30_000
 /** Without quorum, the last booking must not hold up the shutdown. */
 const CLOSE_MS = 2_000
 
-/** Runs the meters: on events of VMs, and on one slow timer, which `tidy` shares. */
+/** Runs the meters: on events of what they measure, and on one slow timer, which `tidy` shares. */
 export function createMetering(
   core: Pick<Core, 'workers' | 'log'>,
   meters: Meters,
@@ -19,6 +21,13 @@ export function createMetering(
     async start() {
       await meters.resume()
       workers.add('usage-meters', { title: 'Metering VMs', on: ['vms'], pauseMs: PAUSE_MS, run: () => meters.update() })
+      workers.add('usage-allocations', {
+        title: 'Metering storage',
+        atOnce: true,
+        on: ['volumes', 'images', 'snapshots', 'routers'],
+        pauseMs: ALLOCATIONS_PAUSE_MS,
+        run: meters.updateAllocated,
+      })
       workers.add('usage-booking', { title: 'Saving the usage of projects', everyMs: BOOKING_MS, run: book })
     },
     async close() {

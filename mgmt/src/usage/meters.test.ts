@@ -84,6 +84,28 @@ it('counts storage once, whichever hosts are left', async () => {
   expect((await booked())?.storage).toBe(10)
 })
 
+it('keeps the cost of storage that is resized or deleted before it is booked', async () => {
+  const volumes = openKind(core, volumeKind)
+  const config = { poolId: core.hostId, sizeBytes: 720 * 2 ** 30, description: '' }
+  const { id } = await volumes.create({ name: 'data', config, phase: 'ready', hostId: core.hostId })
+  const [alpha, bravo] = [await host('alpha'), await host('bravo')]
+  const changes = [
+    async () => {},
+    () => volumes.update(id, { config: { ...config, sizeBytes: 2 * config.sizeBytes } }),
+    () => volumes.delete(id),
+  ]
+  for (const change of changes) {
+    await change()
+    await Promise.all([alpha.updateAllocated(), bravo.updateAllocated()])
+    hours += 1
+  }
+  const shown = async () => (await alpha.accounts()).get('2099-04')?.[0]?.quantities.storage
+  expect(await shown()).toBeCloseTo(3)
+  await bravo.bookAllocated()
+  expect((await booked())?.storage).toBeCloseTo(3)
+  expect(await shown()).toBeCloseTo(3)
+})
+
 it('writes nothing on an empty host', async () => {
   const alpha = await host('alpha', [], { ...core.store, commit: () => expect.fail('a commit') })
   hours = 1

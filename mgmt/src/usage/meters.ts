@@ -1,6 +1,6 @@
 import type { Core } from '../core/api/ports.ts'
-import { allocations } from '../core/quotas/allocations.ts'
 import type { RunningVm } from '../vms/vm.port.ts'
+import { allocationMeter } from './allocation-meter.ts'
 import { type Batch, openBooks } from './books.ts'
 import type { Reading } from './usage.rules.ts'
 
@@ -19,8 +19,6 @@ export function createMeters(
 ) {
   const books = openBooks(store)
   const startedAt = now()
-  /** While nothing is allocated, the cursor stands still. */
-  let emptyAt = 0
   const open = new Map<string, Omit<Reading, 'to'>>()
   let closed: Reading[] = []
 
@@ -49,24 +47,17 @@ export function createMeters(
     return { meter: hostId, until, readings: [...closed, ...[...open.values()].map(each => ({ ...each, to: until }))] }
   }
 
+  const allocation = allocationMeter(store, now)
   const allocated = async (): Promise<Batch> => {
-    const until = now()
-    const earliest = (await books.cursor(ALLOCATED)) === undefined ? startedAt : 0
-    const readings = (await allocations(store, ['storageGiB', 'snapshots', 'addresses'])).flatMap(
-      ({ projectId, createdAt, amounts }) => {
-        const { storageGiB: storage = 0, snapshots = 0, addresses = 0 } = amounts
-        const from = Math.max(earliest, emptyAt, Date.parse(createdAt))
-        return storage + snapshots + addresses === 0
-          ? []
-          : [{ projectId, from, to: until, held: { storage, snapshots, addresses } }]
-      },
-    )
-    if (readings.length === 0) emptyAt = until
-    return { meter: ALLOCATED, until, readings }
+    const bookedUntil = (await books.cursor(ALLOCATED))?.value.until
+    return { meter: ALLOCATED, ...(await allocation(bookedUntil ?? startedAt)) }
   }
 
   return {
     update: () => update(),
+
+    /** Notes what has been created, resized or deleted. */
+    updateAllocated: async (): Promise<void> => void (await allocated()),
 
     /** Guests run on without the service. One whose record is newer than the last booking may have run on another host. */
     async resume(): Promise<void> {

@@ -32,12 +32,12 @@ export const heldSizes = async (store: Store) =>
 
 /** The resources of all hosts that use any of `items`, including those that are being created or deleted. */
 export async function allocations(store: Store, items: readonly QuotaItem[]) {
-  const found: (Allocation & { createdAt: string })[] = []
+  const found: (Allocation & { id: string; createdAt: string })[] = []
   const held = await heldSizes(store)
   for (const kind of allKinds().filter(({ usage }) => items.some(item => usage?.[item]))) {
     for (const resource of await readKind(store, kind).list())
       for (const each of await allocationsOf(store, kind, resource, held.get(resource.id)))
-        found.push({ ...each, createdAt: resource.createdAt })
+        found.push({ ...each, id: resource.id, createdAt: resource.createdAt })
   }
   return found
 }
