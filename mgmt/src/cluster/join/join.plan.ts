@@ -52,7 +52,7 @@ export function bridgedOf(record: RawRecord): JoinInventory['bridged'][number] |
   return { id: record.id, name: nameOf(record), vlan, ...(trunk !== undefined && { trunk }), ...(uplink && { uplink }) }
 }
 
-/** Listed among the names of a cluster for each resource without an owner, which a returning host has too. */
+/** Listed among the names of a cluster for each shared pool and each resource without an owner, which a returning host has too. */
 export const knownKey = (record: RawRecord): string => `ids/${pathOf(record)}`
 
 const NAME_LENGTH = 63

@@ -32,3 +32,9 @@ test('a shared volume goes to the side that uses it', () => {
   expect(plan([volume()], [vm('web'), volume()])).toMatchObject({ obstacles: [], records: [vm('web'), volume()] })
   expect(plan([vm('web'), volume()], [volume()])).toMatchObject({ obstacles: [], records: [] })
 })
+
+test('a shared pool that the host knows from its time as a member keeps its name', () => {
+  const pool = (id: string) => record('pools', id, 'shared', { shared: true })
+  expect(plan([pool('1')], [pool('1')])).toMatchObject({ obstacles: [], changes: [] })
+  expect(plan([pool('1')], [pool('2')]).changes).toEqual([expect.stringContaining('renamed to "shared-bravo"')])
+})

@@ -97,7 +97,8 @@ export function inventoryOf(entries: readonly Entry[], joiningId: string): JoinI
     names: records.flatMap(record => {
       const namespace = namespaceOfRecord(record)
       if (namespace === undefined) return []
-      return [namespace + nameOf(record).toLowerCase(), ...(scopeOf(record) === 'shared' ? [knownKey(record)] : [])]
+      const isKept = scopeOf(record) === 'shared' || isSharedPool(record)
+      return [namespace + nameOf(record).toLowerCase(), ...(isKept ? [knownKey(record)] : [])]
     }),
     macs: Object.fromEntries(records.flatMap(record => macsOf(record).map(mac => [mac, nameOf(record)]))),
     bridged: records.flatMap(record => bridgedOf(record) ?? []),

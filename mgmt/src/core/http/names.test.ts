@@ -152,6 +152,11 @@ test('a folder is found by its path, in its project', async () => {
   expect((await api.createVm({ name: 'filed', folderId: 'Staging/Web' })).config.folderId).toBe(nested)
 })
 
+test('a host is refused the name of another member before the change begins', async () => {
+  expect((await api.send('PATCH', '/hosts/bravo', { hostName: 'alpha' })).json().code).toBe('name_taken')
+  expect((await api.get('/changes')).items).toEqual([])
+})
+
 test('a UUID is always an id, and a name may be a word of the paths', async () => {
   const impostor = await api.createVm({ name: vm.id, hostId: 'alpha' })
   expect((await api.get(`/vms/${vm.id}`)).name).toBe('Web-1')

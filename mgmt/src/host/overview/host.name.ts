@@ -8,16 +8,20 @@ import type { HostService } from './host.service.ts'
 
 const Wanted = z.strictObject({ hostName: z.string() })
 
+/** Finds hosts among all members of the cluster. */
+export type IdsNamed = (name: string) => Promise<string[]>
+
 /** Renames a host until it is confirmed. Throws `not_found`, `name_taken`, `illegal_state`. */
 export async function renameHost(
-  hosts: Pick<HostService, 'get' | 'list'>,
+  idsNamed: IdsNamed,
+  hosts: Pick<HostService, 'get'>,
   changes: ChangePort,
   hostId: string,
   { hostName, confirmWithinSeconds }: HostRename,
   requestor: Requestor,
 ): Promise<Change> {
   const { host } = hosts.get(hostId)
-  if (hosts.list().some(({ id, name }) => id !== hostId && name === hostName)) {
+  if ((await idsNamed(hostName)).some(id => id !== hostId)) {
     throw new ApiError('name_taken', `There is already a host named "${hostName}". Choose another name.`, {
       details: { name: hostName },
     })

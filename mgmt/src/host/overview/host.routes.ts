@@ -5,7 +5,7 @@ import { fromOtherHosts } from '../../core/api/other-hosts.ts'
 import { paginate } from '../../core/api/page.ts'
 import type { ChangePort } from '../changes/change.port.ts'
 import { Change } from '../changes/change.schema.ts'
-import { renameHost } from './host.name.ts'
+import { type IdsNamed, renameHost } from './host.name.ts'
 import { Host, HostAction, HostActionRequest, HostList, HostRename } from './host.schema.ts'
 import type { HostService } from './host.service.ts'
 
@@ -15,7 +15,7 @@ const ACTION_TEXT: Record<HostAction, string> = {
 }
 
 /** `/hosts`: the hosts with their load and power actions. */
-export function hostRoutes(service: HostService, ports: { readonly changes: ChangePort }): Routes {
+export function hostRoutes(idsNamed: IdsNamed, service: HostService, ports: { readonly changes: ChangePort }): Routes {
   return api => {
     const { route, task } = operationsOf(api, 'hosts')
 
@@ -58,7 +58,7 @@ export function hostRoutes(service: HostService, ports: { readonly changes: Chan
       audit: 'host.rename',
       run: async ({ id, body, by, ifMatch, reply }) => {
         ifMatch(service.get(id).revision)
-        const change = await renameHost(service, ports.changes, id, body, by)
+        const change = await renameHost(idsNamed, service, ports.changes, id, body, by)
         reply.code(202)
         reply.header('location', `/api/v1/changes/${change.id}`)
         return change

@@ -1,3 +1,4 @@
+import { idsByName } from '../../core/kinds/kind-reader.ts'
 import type { ConfirmedFeature, FeatureContext, Ports } from '../../feature.ts'
 import type { HostDriver } from './host.driver.ts'
 import { hostNameExecutor } from './host.name.ts'
@@ -15,7 +16,7 @@ export function hostsFeature(
   const service = createHostService(core, driver, ports)
   return {
     service,
-    routes: [hostRoutes(service, ports)],
+    routes: [hostRoutes(name => idsByName(core.store, 'hosts', name), service, ports)],
     executor: hostNameExecutor(service),
     withoutHost: { hosts: service.ofUnreachableHost },
     background: { hosts: service },
