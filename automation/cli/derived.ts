@@ -22,6 +22,7 @@ import { finishChange, prepareConfirmation } from './pending-change.ts'
 import { Session, segment } from './session.ts'
 import { confirm, printDocument, say } from './terminal.ts'
 import { VERDICTS } from './verdicts.ts'
+import { awaitAgent } from './vm/agent.ts'
 import { deviceNamed } from './vm/device-names.ts'
 
 interface Call {
@@ -119,6 +120,8 @@ async function change(session: Session, call: Call, subject: string): Promise<vo
 async function perform(session: Session, call: Call, subject: string): Promise<void> {
   const { spec, path, query, body } = call
   const columns = COLUMNS[spec.id]
+  const [, vmOfGuest] = /^(\/vms\/[^/]+)\/guest\//.exec(path) ?? []
+  if (vmOfGuest && !path.endsWith('/repeat-first-boot')) await awaitAgent(session.client, vmOfGuest)
   if (spec.returns === 'events') {
     const { printEvents } = await import('./events.ts')
     return printEvents(session, path, query, item => table([item], columns?.split(',') ?? [], false))

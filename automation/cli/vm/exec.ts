@@ -3,6 +3,7 @@ import { EXIT } from '../exit.ts'
 import { wholeNumber } from '../options.ts'
 import { Session, segment } from '../session.ts'
 import { readText, say } from '../terminal.ts'
+import { awaitAgent } from './agent.ts'
 
 interface Result {
   exitCode: number | null
@@ -25,6 +26,7 @@ export function execCommand(command: Command): void {
         input: stdin ? await readText('-') : '',
         timeoutSeconds: timeout,
       }
+      await awaitAgent(session.client, `/vms/${segment(vm)}`)
       const request = { body, once: true, silenceMs: (timeout + 60) * 1000 }
       const result = await session.client.change<Result>('POST', `/vms/${segment(vm)}/guest/actions/run`, request)
       if (session.options.json) session.show(result)
