@@ -2,7 +2,8 @@ import type { Cluster } from '../../cluster/cluster.schema.ts'
 import type { InProject } from '../../core/api/project-id.ts'
 import { type Alert, AlertKind, Severity } from '../../model/alerts/alert.schema.ts'
 import type { ChannelConfig } from '../../model/alerts/channel.schema.ts'
-import type { Silence, SilenceConfig } from '../../model/alerts/silence.schema.ts'
+import { isSilenced } from '../../model/alerts/silence.rules.ts'
+import type { SilenceConfig } from '../../model/alerts/silence.schema.ts'
 import { isSelectedByTag } from '../../model/projects/tag-projects.rules.ts'
 import { TIMING } from '../alerts/conditions.rules.ts'
 import type { SentLog, SentLogEntry } from './sent-log.schema.ts'
@@ -21,21 +22,6 @@ export interface TaggedAlert extends Alert, InProject {
 
 export const rankOf = (severity: Severity | null): number =>
   severity === null ? -1 : Severity.options.indexOf(severity)
-
-export function silenceStatus({ startsAt, endsAt }: SilenceConfig, now: number): Silence['state']['status'] {
-  if (now >= Date.parse(endsAt)) return 'expired'
-  return startsAt !== null && now < Date.parse(startsAt) ? 'scheduled' : 'active'
-}
-
-function covers(silence: SilenceConfig, alert: TaggedAlert): boolean {
-  const { alertIds, hostIds, vmIds, tags } = silence
-  const ids = [...alertIds, ...hostIds, ...vmIds]
-  if (ids.length + tags.length === 0) return true
-  return ids.includes(alert.id) || ids.includes(alert.resource.id) || isSelectedByTag(silence, alert, alert.tags)
-}
-
-export const isSilenced = (alert: TaggedAlert, silences: readonly SilenceConfig[], now: number): boolean =>
-  silences.some(silence => silenceStatus(silence, now) === 'active' && covers(silence, alert))
 
 /** Whether the alert has returned so soon after its previous end that its messages are damped. */
 function isFlapping({ kind, raisedAt, earlier }: Alert, scale: number): boolean {

@@ -1,8 +1,8 @@
 import { invalidField } from '../../core/api/invalid-field.ts'
 import { asStored, createResourceService, type ResourceCore } from '../../core/kinds/resource.service.ts'
 import { silenceKind } from '../../model/alerts/notification.kind.ts'
+import { silenceStatus } from '../../model/alerts/silence.rules.ts'
 import { requireTagProjects } from '../../model/projects/tag-projects.rules.ts'
-import { silenceStatus } from './delivery.rules.ts'
 
 export function createSilenceService(core: ResourceCore) {
   const plain = createResourceService(core, silenceKind, {

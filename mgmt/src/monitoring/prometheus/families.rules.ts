@@ -1,9 +1,10 @@
 import type { Host } from '../../host/overview/host.schema.ts'
+import { isSilenced, silenceStatus } from '../../model/alerts/silence.rules.ts'
 import type { SilenceConfig } from '../../model/alerts/silence.schema.ts'
 import { PowerState, type Vm } from '../../model/vms/vm.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import type { HostCounters, VmCounters } from '../monitoring.port.ts'
-import { isSilenced, silenceStatus, type TaggedAlert } from '../notifications/delivery.rules.ts'
+import type { TaggedAlert } from '../notifications/delivery.rules.ts'
 import type { Family, Sample } from './exposition.rules.ts'
 
 /** The metric families, from values that the service already has. Pure. */

@@ -1,6 +1,8 @@
+import { BellOff } from 'lucide-react'
 import type { ReactNode } from 'react'
 import type { Alert } from '../../../../mgmt/api-types.ts'
 import { StateBadge } from '../../ui/StateBadge.tsx'
+import { formatDateTime } from '../../util/time.ts'
 import { Ago } from '../Ago.tsx'
 import { TextLink } from '../Link.tsx'
 import { SEVERITIES } from './severities.ts'
@@ -25,8 +27,10 @@ function History({ alert: { raisedAt, endedAt, earlier, acknowledged } }: { aler
   )
 }
 
+type Props = { alert: Alert; silencedUntil?: string | undefined; actions?: ReactNode }
+
 /** An alert in a list: what is wrong, as a link to where it is, and what to do. */
-export function AlertRow({ alert, actions }: { alert: Alert; actions?: ReactNode }) {
+export function AlertRow({ alert, silencedUntil, actions }: Props) {
   const { tone, label } = SEVERITIES[alert.severity]
   return (
     <li className="flex flex-wrap items-start gap-x-3 gap-y-1.5 border-b px-4 py-2.5 last:border-b-0">
@@ -39,6 +43,12 @@ export function AlertRow({ alert, actions }: { alert: Alert; actions?: ReactNode
         </TextLink>
         <p className="text-ink-2">{alert.message}</p>
         <History alert={alert} />
+        {silencedUntil && (
+          <p className="mt-0.5 flex items-center gap-1 text-xs text-ink-2">
+            <BellOff aria-hidden className="size-3.5" />
+            Silenced until {formatDateTime(silencedUntil)}
+          </p>
+        )}
       </div>
       {actions}
     </li>
