@@ -64,10 +64,17 @@ function ProjectView({ project }: { project: Tagged<Project> }) {
     const message = 'It has no resources and no grants. Its backups are kept.'
     if (await confirmDeletion('projects', project, { message })) remove.mutate()
   }
+  // A grant on a folder or a VM shows its project, but not what that uses.
+  const seesAll = useMayEverywhere('projects:read')
+  const own = useQuery({ ...accessQueries.own(id), enabled: !seesAll }).data
   const tabs = [
     { id: 'summary', label: 'Summary', content: <Summary project={project} /> },
-    { id: 'quota', label: 'Quota', content: <ProjectQuota projectId={id} /> },
-    { id: 'usage', label: 'Usage', content: <ProjectUsage projectId={id} /> },
+    ...(seesAll || own?.permissions.includes('projects:read')
+      ? [
+          { id: 'quota', label: 'Quota', content: <ProjectQuota projectId={id} /> },
+          { id: 'usage', label: 'Usage', content: <ProjectUsage projectId={id} /> },
+        ]
+      : []),
     ...(useMayEverywhere('settings:read')
       ? [{ id: 'permissions', label: 'Permissions', content: <ScopePermissions scope={{ projectId: id }} /> }]
       : []),

@@ -54,12 +54,12 @@ function QuotaDialog({ id, quota, onClose }: { id: string; quota: Tagged<Quota>;
 
 function Use({ item, quota }: { item: Item; quota: Quota }) {
   const [{ label, show }, used, limit] = [FIELDS[item], quota.state[item], quota.config[item]]
-  if (limit !== null)
+  if (limit !== null && limit + used > 0)
     return <Meter label={label} value={limit === 0 ? 1 : used / limit} detail={`${show(used)} of ${show(limit)}`} />
   return (
     <div className="flex flex-col justify-between gap-1.5">
       <span className="text-ink-2">{label}</span>
-      <span className="num text-xs text-ink-3">{show(used)}, no limit</span>
+      <span className="num text-xs text-ink-3">{limit === null ? `${show(used)}, no limit` : 'None allowed'}</span>
     </div>
   )
 }

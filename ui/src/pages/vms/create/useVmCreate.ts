@@ -25,6 +25,7 @@ import { cloudInitState, newPassword, withLogin } from './cloud-init.ts'
 import { type DraftField, draftReducer, EMPTY_DRAFT, type VmDraft } from './draft.ts'
 import { placementOf } from './placement.ts'
 import { fieldOfPath, isUnattended, needsDrivers, requestOf } from './request.ts'
+import { useOwnFolder } from './useOwnFolder.ts'
 import { type Capacity, draftIssues, draftWarnings, type Issues } from './validate.ts'
 
 /** Errors of the API, by field; those without a field are shown above the buttons. */
@@ -57,6 +58,10 @@ export function useVmCreate(
 ) {
   const [folder] = useSearchParam('folder', '')
   const [draft, dispatch] = useReducer(draftReducer, { ...EMPTY_DRAFT, folderId: folder || null })
+  const ownFolder = useOwnFolder()
+  useEffect(() => {
+    if (ownFolder !== undefined && folder === '') dispatch({ type: 'set', values: { folderId: ownFolder } })
+  }, [ownFolder, folder])
   const vms = useQuery(queries.vms()).data
   const images = useQuery(queries.images()).data
   const catalogue = useQuery(queries.cloudImages()).data
