@@ -102,6 +102,7 @@ describe('a change that could disconnect the administrator', () => {
     await page.getByRole('button', { name: 'Revert now' }).click()
     await over('reverted')
     await page.getByText(fingerprint256).waitFor()
+    await page.getByText(/^Reverted because admin reverted it/).waitFor()
   })
 
   it('may be the certificate, which has to fit its key', async () => {

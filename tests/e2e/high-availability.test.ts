@@ -178,7 +178,12 @@ it('a VM that stayed on the failed host says why, and cannot be stopped', async 
 it('a VM of the failed host that was off is recovered', async () => {
   const { page } = at.visitor
   await page.goto('/cluster')
-  await page.getByRole('button', { name: 'Recover VMs of bravo' }).click()
+  const recover = page.getByRole('button', { name: 'Recover VMs of bravo' })
+  const actions = await recover.boundingBox()
+  const outlook = await page.getByRole('columnheader', { name: 'If it fails' }).boundingBox()
+  expect(outlook && outlook.x + outlook.width).toBeLessThan(actions?.x ?? 0)
+  await at.visitor.screenshot('members with a failed host')
+  await recover.click()
   const dialog = page.getByRole('dialog', { name: 'Recover the VMs of bravo' })
   await dialog.getByRole('checkbox', { name: /^spare.*Off\. New host: alpha/, checked: true }).waitFor()
   await dialog.getByRole('checkbox', { name: /^archive.*Only its host has/, disabled: true }).waitFor()

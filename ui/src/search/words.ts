@@ -10,7 +10,12 @@ export function commonWords(resource: object): string {
 }
 
 export const vmWords = ({ config, state }: Vm): string =>
-  [...config.tags, ...state.addresses, ...config.nics.map(nic => nic.mac), config.cloudInit?.hostName].join(' ')
+  [
+    ...config.tags,
+    ...state.addresses,
+    ...config.nics.flatMap(nic => [nic.mac, nic.fixedAddress, ...(nic.addresses ?? [])]),
+    config.cloudInit?.hostName,
+  ].join(' ')
 
 export const hostWords = ({ state }: Host): string => [...state.addresses, ...state.nics.map(nic => nic.mac)].join(' ')
 

@@ -28,7 +28,7 @@ import { ZoneDialog } from './ZoneDialog.tsx'
 
 function Status({ member, isInMaintenance }: { member: ClusterMember; isInMaintenance: boolean }) {
   return (
-    <span className="flex items-center gap-2">
+    <span className="flex flex-col items-start py-1">
       <StateBadge {...MEMBER_TONES[member.status]} />
       {isInMaintenance && <span className="text-ink-2">in maintenance mode</span>}
       {member.status === 'unreachable' && member.since && <Ago at={member.since} />}
@@ -58,12 +58,16 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
     <Card title="Members" padded={false}>
       <SimpleTable
         label="Members"
-        head={['Host', 'Status', 'Role', 'Zone', 'Address', 'Version', 'Voting', 'If it fails', '']}
+        head={['Host', 'Status', 'If it fails', 'Role', 'Zone', 'Address', 'Version', 'Voting', '']}
         empty="This host is not in a cluster."
         rows={cluster.members.map(member => ({
           key: member.id,
           cells: [
-            <Link key="name" href={paths.host(member.id)} className="font-medium hover:underline">
+            <Link
+              key="name"
+              href={paths.host(member.id)}
+              className="block max-w-40 font-medium whitespace-normal wrap-anywhere hover:underline"
+            >
               {member.name}
             </Link>,
             <Status
@@ -71,6 +75,9 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
               member={member}
               isInMaintenance={hosts.find(({ id }) => id === member.id)?.state.maintenance === 'on'}
             />,
+            <span key="failure" className={cx('block py-1 whitespace-normal', isDegraded ? 'max-w-44' : 'max-w-64')}>
+              {failureOf(member, cluster, vmsOn(member.id), protection?.hosts)}
+            </span>,
             ROLE_LABELS[member.role],
             cluster.id === null || member.status !== 'online' ? (
               (member.zone ?? '–')
@@ -104,10 +111,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
             </span>,
             member.version,
             member.voter ? 'Yes' : 'No',
-            <span key="failure" className={cx('block whitespace-normal', isDegraded ? 'max-w-44' : 'max-w-64')}>
-              {failureOf(member, cluster, vmsOn(member.id), protection?.hosts)}
-            </span>,
-            <span key="actions" className="flex justify-end gap-1">
+            <span key="actions" className={cx('flex gap-1', isDegraded ? 'flex-col items-end py-1' : 'justify-end')}>
               {member.status === 'unreachable' && runsVms(member) && (
                 <Button
                   size="sm"
@@ -129,15 +133,17 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
                   Change role
                 </Button>
               )}
-              <Button
-                size="sm"
-                variant="ghost"
-                aria-label={`Remove ${member.name}`}
-                disabledReason={denied}
-                onClick={() => setRemovingId(member.id)}
-              >
-                Remove
-              </Button>
+              {cluster.id !== null && (
+                <Button
+                  size="sm"
+                  variant="ghost"
+                  aria-label={`Remove ${member.name}`}
+                  disabledReason={denied}
+                  onClick={() => setRemovingId(member.id)}
+                >
+                  Remove
+                </Button>
+              )}
             </span>,
           ],
         }))}

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { Obstacle } from '../../../../mgmt/api-types.ts'
+import type { Obstacle, Vm } from '../../../../mgmt/api-types.ts'
 import { byReason } from '../../plan/plan.ts'
-import { evacuationPlan, type PreviewedVm, shutdownsOf, withShutdowns } from './maintenance-plan.ts'
+import { evacuationPlan, type PreviewedVm, progressOf, shutdownsOf, withShutdowns } from './maintenance-plan.ts'
 
 const vm = (name: string, more: Partial<PreviewedVm>): PreviewedVm => ({
   id: name,
@@ -52,4 +52,11 @@ test('VMs that are shut down are counted, even when they restart elsewhere, and 
 test('local disks are no obstacle when they are copied, but a lack of space for them is', () => {
   const copied = vm('web', { ...local, outcome: 'moves', reason: null, hostName: 'bravo', poolName: 'fast' })
   expect(reasonsOf([copied, vm('db', local)], true)).toEqual([['No space.', null, ['db']]])
+})
+
+test('shows no VM as still on while its host is down', () => {
+  const on = (hostId: string) => ({ state: { hostId, hostName: hostId, power: 'running', taskId: null } }) as Vm
+  expect(progressOf(on('alpha'), 'alpha').status?.label).toBe('Still on')
+  expect(progressOf(on('alpha'), 'alpha', true).status?.label).toBe('Host is down')
+  expect(progressOf(on('bravo'), 'alpha', true).status?.label).toBe('On bravo')
 })

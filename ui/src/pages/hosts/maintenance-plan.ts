@@ -59,11 +59,16 @@ export const shutDownAll = (vms: readonly Pick<Vm, 'id' | 'name'>[], until: stri
   empty: 'No virtual machines are running.',
 })
 
-/** How far a VM has come while the host `hostId` is cleared. */
-export function progressOf(vm: Pick<Vm, 'state'> | undefined, hostId: string): Pick<PlanItem, 'taskId' | 'status'> {
+/** How far a VM has come while the host `hostId` is cleared. A host that is down leaves the last state that was seen. */
+export function progressOf(
+  vm: Pick<Vm, 'state'> | undefined,
+  hostId: string,
+  isHostDown = false,
+): Pick<PlanItem, 'taskId' | 'status'> {
   if (vm === undefined) return { status: { tone: 'neutral', label: 'Unknown' } }
   const { taskId, hostName, power } = vm.state
   if (vm.state.hostId !== hostId) return { status: { tone: 'ok', label: `On ${hostName}` } }
+  if (isHostDown) return { status: { tone: 'neutral', label: 'Host is down' } }
   if (taskId !== null) return { taskId }
   if (!isUp(vm)) return { status: { tone: 'neutral', label: 'Off' } }
   return { status: { tone: 'info', label: power === 'shutting-down' ? 'Shutting down' : 'Still on' } }

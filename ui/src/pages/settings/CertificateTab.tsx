@@ -14,6 +14,7 @@ import { CopyText } from '../../ui/CopyText.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { PropertiesTable } from '../../ui/PropertiesTable.tsx'
 import { formatDateTime } from '../../util/time.ts'
+import { LastChange } from '../hosts/network/NetworkTab.tsx'
 import { AcmeCard } from './AcmeCard.tsx'
 import { OtherCertificates } from './OtherCertificates.tsx'
 import { ReplaceCertificate } from './ReplaceCertificate.tsx'
@@ -67,6 +68,8 @@ export function CertificateTab() {
   const denied = useDenied('settings:write')
   const hostName = useSession()?.hostName
   const certificate = useQuery(queries.certificate())
+  const hostId = useQuery(queries.cluster()).data?.hostId
+  const last = useQuery(queries.changes()).data?.find(each => each.hostId === hostId && each.kind === 'certificate')
   const renew = useAction({
     title: 'Renew the certificate',
     run: () => api('POST', '/certificate/actions/renew', { body: {} }),
@@ -80,6 +83,7 @@ export function CertificateTab() {
   return (
     <div className="flex max-w-180 flex-col gap-4 px-5 py-4">
       <OtherCertificates />
+      {last && <LastChange change={last} />}
       <Card
         title={`TLS certificate of ${hostName}`}
         actions={

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
-import { migrationSettings } from '../../../api/placement-queries.ts'
+import { migrationSettings, placementRules } from '../../../api/placement-queries.ts'
 import { queries } from '../../../api/queries.ts'
 import { useShownNames } from '../../../api/useShownNames.ts'
 import { HostLoad } from '../../../components/HostLoad.tsx'
@@ -13,6 +13,7 @@ import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { byName } from '../../../util/sort.ts'
 import { formatBytes, plural } from '../../../util/units.ts'
+import { tieWarnings } from '../../cluster/placement/ties.ts'
 import { BANDWIDTH_ERROR, parseBandwidth } from './bandwidth.ts'
 import { migrateLabel, migrationPlan } from './migration-plan.ts'
 import { type Candidate, type Choice, hostsFor, type MovePlan, planMove } from './move-plan.ts'
@@ -125,7 +126,14 @@ export function MoveToHost({ hostId, destination, onClose, onMoved, ...props }: 
   const withShownName = useShownNames('pools')
   const planned = planMove(candidates, choice)
   const plan = { ...planned, pools: planned.pools.map(withShownName) }
-  const shown = migrationPlan(plan, choice.hostId, images)
+  const rules = useQuery(placementRules()).data ?? []
+  const all = useQuery({ ...queries.vms(), enabled: rules.length > 0 }).data ?? []
+  const warnings = tieWarnings(
+    plan.able.map(({ vm }) => vm.id),
+    all,
+    rules,
+  )
+  const shown = { ...migrationPlan(plan, choice.hostId, images), warnings }
   const noPool =
     plan.copiedDisks > 0 && plan.poolId === null
       ? 'They have no target pool in common: migrate them one at a time'
