@@ -12,6 +12,8 @@ const PARTS_OF_VMS = new Set(['disks', 'nics', 'snapshots'])
 
 /** `shop:web`. A slash could not be part of a path. */
 const QUALIFIED = /^([\w.-]{1,63}):(.{1,100})$/
+/** `web (shop)`, as the UI shows a name that several projects have. */
+const SHOWN = /^(.{1,100}) \(([\w.-]{1,63})\)$/
 
 /** A folder is also found by its path, which is the name of none. */
 const isPath = (kind: string, name: string) => kind === 'folders' && name.includes('/')
@@ -24,7 +26,8 @@ async function findQualified(
   lookup: NameLookup,
 ): Promise<string[]> {
   const { inventory, policy } = context
-  const [, prefix, name = ''] = QUALIFIED.exec(text.toLowerCase()) ?? []
+  const [, prefix, name = ''] =
+    QUALIFIED.exec(text.toLowerCase()) ?? QUALIFIED.exec(text.toLowerCase().replace(SHOWN, '$2:$1')) ?? []
   const project =
     prefix && policy.projects.values().find(each => each.id === prefix || each.name.toLowerCase() === prefix)
   if (!project) return []
@@ -43,7 +46,9 @@ async function findQualified(
  */
 export const withinProjects = (context: CheckContext, kind: string, lookup: NameLookup): NameLookup => ({
   ...lookup,
-  name: kindsNamed(kind)[0]?.inProjects ? lookup.name.or(z.string().regex(QUALIFIED)) : lookup.name,
+  name: kindsNamed(kind)[0]?.inProjects
+    ? lookup.name.or(z.string().regex(QUALIFIED)).or(z.string().regex(SHOWN))
+    : lookup.name,
   async ids(name, request, values) {
     const { inventory, policy } = context
     const qualified = await findQualified(context, request, kind, name, lookup)

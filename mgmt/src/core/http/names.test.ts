@@ -149,6 +149,7 @@ test('a folder is found by its path, in its project', async () => {
   await api.send('POST', '/projects', { name: 'shop' })
   const ofShop = await create('Web', await create('Staging', null, 'shop'), 'shop')
   expect(await idAt('shop:Staging/Web')).toBe(ofShop)
+  expect(await idAt('Web (shop)')).toBe(ofShop)
   expect((await api.createVm({ name: 'filed', folderId: 'Staging/Web' })).config.folderId).toBe(nested)
 })
 
