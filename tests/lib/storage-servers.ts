@@ -97,10 +97,13 @@ export class NfsServer extends Server {
     return NfsServer.run(directory, { address, port }, false)
   }
 
-  /** For a server that was stopped. Its grace period lasts the full 90 s, since one of its clients does not return. */
+  /**
+   * For a server that was stopped. Its grace period lasts the full 90 s, since some of its clients do not return. It only
+   * counts those that do, and a host returns with each mount.
+   */
   static restart(directory: string, port: number): Promise<NfsServer> {
     for (const clients of globSync(join(directory, 'state/v4recov/node*')))
-      mkdirSync(join(clients, '192.0.2.1-(4:gone)'), { recursive: true })
+      for (let gone = 10; gone < 60; gone++) mkdirSync(join(clients, `192.0.2.${gone}-(6:gone${gone})`), { recursive: true })
     return NfsServer.run(directory, { address: LOOPBACK, port }, true)
   }
 
