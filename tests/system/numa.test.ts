@@ -77,8 +77,15 @@ function numaStage(context: StageContext): void {
     SLOW,
     async (guestType, firmware) => {
       const vm = await context.createVm({
-        ...{ name: `${guestType}-${firmware}`, guestType, firmware, hardwareVirtualisation: true },
-        ...{ cpus: 1, memoryMiB: 1024, hugePages: true, pinnedCpus: '1', disks: [{ sizeGiB: 1, bus: 'virtio' }] },
+        name: `${guestType}-${firmware}`,
+        guestType,
+        firmware,
+        hardwareVirtualisation: true,
+        cpus: 1,
+        memoryMiB: 1024,
+        hugePages: true,
+        pinnedCpus: '1',
+        disks: [{ sizeGiB: 1, bus: 'virtio' }],
         nics: [{ networkId: (await context.network('nat')).id, model: 'virtio' }],
       })
       const { xml } = onHostNodes(forOneRun(await context.virsh(`dumpxml --inactive ${vm.id}`)), NODES)

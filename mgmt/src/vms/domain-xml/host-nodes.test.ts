@@ -3,7 +3,7 @@ import { elements, find, parseXml } from '../../core/lib/xml.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { testSpec } from '../../testing/domain-spec.ts'
 import { buildDomain } from './build.ts'
-import { onHostNodes } from './host-nodes.ts'
+import { onHostNodes, pagesFor } from './host-nodes.ts'
 import { forOneRun } from './start.ts'
 
 const nodes = (...freeMiB: number[]) =>
@@ -38,4 +38,9 @@ it('places a VM anew on the host that it migrates to', () => {
   const { xml } = onHostNodes(running({}), nodes(900, 1000))
   expect(placed(xml, nodes(1000, 900))).toEqual({ memory: ['preferred 0'], cpus: ['0-3', '0-3'], pages: { 0: 128 } })
   expect(placed(xml, nodes(1000))).toEqual({ memory: [], cpus: [], pages: {} })
+})
+
+it('foresees the pages of an incoming VM from its definition', () => {
+  const pages = pagesFor(buildDomain(testSpec({ hugePages: true, ...TWO })), nodes(900, 1000))
+  expect(pages).toEqual(onHostNodes(running(TWO), nodes(900, 1000)).pages)
 })

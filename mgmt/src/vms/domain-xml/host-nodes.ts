@@ -23,6 +23,7 @@ const cpusOf = ({ cpus }: NumaNode) => parseCpuList(cpus) ?? []
 
 /** A pinned cell follows its CPUs. Any other goes to the node with the most free memory, if it fits into one. */
 function cellsOf(root: El, hostNodes: readonly NumaNode[]): Cell[] {
+  if (hostNodes.length < 2) return []
   const [options, vcpu] = [optionsIn(root), find(root, 'vcpu')]
   const [count, maxCpus] = [nodeCount(options), Number(text(vcpu) ?? 1)]
   const [size, memoryMiB] = [maxCpus / count, memoryOf(root).bootMiB / count]
@@ -63,6 +64,17 @@ function bind(root: El, cells: readonly Cell[], isPinned: boolean): void {
   put(root, tune)
 }
 
+function pagesOf(cells: readonly Cell[]): Map<number, number> {
+  const pages = new Map<number, number>()
+  for (const { nodes, memoryMiB } of cells)
+    for (const { id } of nodes)
+      pages.set(id, (pages.get(id) ?? 0) + Math.ceil(memoryMiB / nodes.length / HUGE_PAGE_MIB))
+  return pages
+}
+
+/** The huge pages that a defined VM would take from each node. */
+export const pagesFor = (xml: string, hostNodes: readonly NumaNode[]) => pagesOf(cellsOf(parseXml(xml), hostNodes))
+
 export const hasHugePages = (xml: string): boolean => xml.includes('<hugepages')
 
 /**
@@ -70,17 +82,13 @@ export const hasHugePages = (xml: string): boolean => xml.includes('<hugepages')
  * that it takes from each.
  */
 export function onHostNodes(xml: string, hostNodes: readonly NumaNode[]): { xml: string; pages: Map<number, number> } {
-  const pages = new Map<number, number>()
-  if (!hasHugePages(xml) && !xml.includes('<hostdev')) return { xml, pages }
+  if (!hasHugePages(xml) && !xml.includes('<hostdev')) return { xml, pages: new Map() }
   const root = parseXml(xml)
   const isPinned = Boolean(optionsIn(root).pinnedCpus)
   const isHuge = find(root, 'memoryBacking', 'hugepages') !== undefined
   const hasPci = elements(find(root, 'devices'), 'hostdev').some(({ attributes }) => attributes.type === 'pci')
-  if (!isHuge && !(hasPci && isPinned)) return { xml, pages }
-  const cells = hostNodes.length > 1 ? cellsOf(root, hostNodes) : []
+  if (!isHuge && !(hasPci && isPinned)) return { xml, pages: new Map() }
+  const cells = cellsOf(root, hostNodes)
   bind(root, cells, isPinned)
-  for (const { nodes, memoryMiB } of isHuge ? cells : [])
-    for (const { id } of nodes)
-      pages.set(id, (pages.get(id) ?? 0) + Math.ceil(memoryMiB / nodes.length / HUGE_PAGE_MIB))
-  return { xml: writeXml(root), pages }
+  return { xml: writeXml(root), pages: pagesOf(isHuge ? cells : []) }
 }

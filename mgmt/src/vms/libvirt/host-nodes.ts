@@ -1,7 +1,6 @@
 import { hugePagePools, type NumaNode, readNumaNodes } from '../../system/machine/numa.ts'
 import { buildDomain } from '../domain-xml/build.ts'
-import { onHostNodes } from '../domain-xml/host-nodes.ts'
-import { forOneRun } from '../domain-xml/start.ts'
+import { onHostNodes, pagesFor } from '../domain-xml/host-nodes.ts'
 import type { VmSpec } from '../vm.driver.ts'
 
 const pools = hugePagePools()
@@ -24,6 +23,6 @@ export async function onOwnNodes(id: string, running: string, start: (xml: strin
 /** The same for an incoming migration, until `releaseHugePages`. Its source places the VM on the nodes that this returns. */
 export async function expectOnOwnNodes(spec: VmSpec): Promise<NumaNode[]> {
   const nodes = await readNumaNodes()
-  if (spec.config.hugePages) await pools.add(spec.id, onHostNodes(forOneRun(buildDomain(spec)), nodes).pages)
+  if (spec.config.hugePages) await pools.add(spec.id, pagesFor(buildDomain(spec), nodes))
   return nodes
 }
