@@ -38,7 +38,7 @@ it('the response to a long list of mistakes names only the first ones', async ()
 
 it('a refusal names the first ten unknown keys, and counts the rest', async () => {
   const keys = Object.fromEntries(Array.from({ length: 70_000 }, (_, index) => [`k${index}`, 0]))
-  expect((await post(z.strictObject({}), keys)).json().message).toMatch(
+  expect((await post(z.strictObject({ name: z.string() }), keys)).json().message).toMatch(
     /^Check the request: remove the unknown fields "k0", .* "k9" and 69990 more\.$/,
   )
 })

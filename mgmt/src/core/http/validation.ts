@@ -9,7 +9,7 @@ type RawIssue = z.core.$ZodRawIssue
 const MAX_ISSUES = 20
 const NAMED_KEYS = 10
 const MAX_KEY_LENGTH = 40
-/** Above this number of values, the search for mistakes ends at the first. */
+/** In lists with more values than this, the search for mistakes ends at the first. */
 const MANY_VALUES = 5000
 
 const shortened = (key: PropertyKey) => String(key).replace(new RegExp(`(?<=^.{${MAX_KEY_LENGTH}}).+`, 'su'), '…')
@@ -77,12 +77,12 @@ function advice(issue: RawIssue): string {
   }
 }
 
-function hasManyValues(root: unknown): boolean {
+function hasLongLists(root: unknown): boolean {
   const values = [root]
   for (const value of values) {
     if (typeof value !== 'object' || value === null) continue
     const keys = Array.isArray(value) ? value : Object.keys(value)
-    if (values.length + keys.length > MANY_VALUES) return true
+    if (values.length + keys.length > MANY_VALUES) return Array.isArray(value)
     values.push(...Object.values(value))
   }
   return false
@@ -94,12 +94,14 @@ export function parseRequest(schema: z.ZodType, input: unknown): { value: unknow
     schema._zod.run({ value: input, issues: [] }, { async: false, error: advice, abortEarly }) as z.core.ParsePayload
   const first = run(true)
   const isFlood = (issue: RawIssue) => issue.code === 'unrecognized_keys' && issue.keys.length > MANY_VALUES
-  return first.issues.length === 0 || first.issues.some(isFlood) || hasManyValues(input) ? first : run(false)
+  return first.issues.length === 0 || first.issues.some(isFlood) || hasLongLists(input) ? first : run(false)
 }
 
 /** The refusal of the first of these issues. */
 export function refusalOf(issues: readonly RawIssue[], place = 'body'): ApiError {
-  const worded = issues
+  const isOtherBody = (issue: RawIssue) => issue.code === 'unrecognized_keys' && issue.keys.length > NAMED_KEYS
+  // So many unknown keys explain the other issues.
+  const worded = [...issues.filter(isOtherBody), ...issues.filter(issue => !isOtherBody(issue))]
     .slice(0, MAX_ISSUES)
     .map(issue => z.core.util.finalizeIssue(issue, { error: advice }, z.config()))
   return invalidIssues(worded.map(({ path, message }) => ({ in: place, path: path.map(shortened).join('.'), message })))
