@@ -19,6 +19,15 @@ export const isKeyOf = (declaration: Keyed, key: string): boolean =>
 export const entriesOf = async (store: Store, declaration: Keyed, idPrefix = ''): Promise<Entry[]> =>
   (await store.list(keyOf(declaration, idPrefix))).entries.filter(({ key }) => isKeyOf(declaration, key))
 
+const parsed = new WeakMap<Keyed, WeakMap<Entry, unknown>>()
+
+/** What a declaration has made of the entries of a long list, which stay the same objects until they change. */
+export function parsedEntries<T>(declaration: Keyed): WeakMap<Entry, T> {
+  const known = parsed.get(declaration) ?? new WeakMap()
+  parsed.set(declaration, known)
+  return known as WeakMap<Entry, T>
+}
+
 export const NAMES = `${ALL_RECORDS}names/`
 
 /** The prefix of the names of a kind in a project. Those of the default project are where earlier versions have them. */

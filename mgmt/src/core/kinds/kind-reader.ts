@@ -4,7 +4,7 @@ import { parseStored } from '../lib/parse-stored.ts'
 import { follow } from '../store/follow.ts'
 import type { Entry, Store } from '../store/store.ts'
 import type { Kind, Resource, ResourceOf, Scope } from './declarations.ts'
-import { entriesOf, idOf, isKeyOf, keyOf, nameKey } from './keys.ts'
+import { entriesOf, idOf, isKeyOf, keyOf, nameKey, parsedEntries } from './keys.ts'
 import type { FollowOptions } from './record-store.ts'
 import { kindsNamed } from './registry.ts'
 import type { Header } from './scope.rules.ts'
@@ -28,14 +28,15 @@ export function codecOf<C, S extends Scope>(store: Store, kind: Kind<C, S>, inte
   type R = ResourceOf<C, S>
   // The envelope is built from the declaration, so the compiler cannot check these types.
   const cache = cacheOf(store, kind) as Map<string, R>
+  const listed = parsedEntries<R>(kind)
   const builtIn = (kind.builtIn ?? []) as R[]
 
   /** Throws for a record that this version cannot read. */
-  const decode = ({ key, value, revision }: Stored): R => {
-    const id = idOf(kind, key)
+  const decode = (entry: Stored): R => {
+    const [id, { revision }] = [idOf(kind, entry.key), entry]
     const known = cache.get(id)
     if (known?.revision === revision) return known
-    const { format: _, name, projectId, createdAt, updatedAt, ...fields } = parseStored(kind.schema, value)
+    const { format: _, name, projectId, createdAt, updatedAt, ...fields } = parseStored(kind.schema, entry.value)
     const { config, ...ownership } = kind.flat ? { config: fields } : fields
     if (projectId !== undefined) Object.assign(ownership, { projectId })
     const record = { id, revision, name, config: intern(config as C), ...ownership, createdAt, updatedAt } as R
@@ -59,14 +60,19 @@ export function codecOf<C, S extends Scope>(store: Store, kind: Kind<C, S>, inte
     forget: (id: string) => void cache.delete(id),
     /** All resources in order of creation. `unreadable` is called for each that is left out, and may throw. */
     async list(unreadable: (entry: Entry, error: unknown) => void): Promise<R[]> {
-      const records = (await entriesOf(store, kind)).flatMap(entry => {
+      const records: R[] = []
+      for (const entry of (await store.list(keyOf(kind))).entries) {
+        const known = listed.get(entry)
+        if (known !== undefined) records.push(known)
+        if (known !== undefined || !isKeyOf(kind, entry.key)) continue
         try {
-          return [decode(entry)]
+          const record = decode(entry)
+          listed.set(entry, record)
+          records.push(record)
         } catch (error) {
           unreadable(entry, error)
-          return []
         }
-      })
+      }
       if (cache.size > records.length) {
         const alive = new Set(records.map(record => record.id))
         for (const id of cache.keys()) if (!alive.has(id)) cache.delete(id)

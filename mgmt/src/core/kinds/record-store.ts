@@ -3,7 +3,7 @@ import { parseStored, tryParseStored } from '../lib/parse-stored.ts'
 import { follow } from '../store/follow.ts'
 import type { Condition, Entry, Store } from '../store/store.ts'
 import type { RecordType } from './declarations.ts'
-import { entriesOf, idOf, isKeyOf, keyOf } from './keys.ts'
+import { entriesOf, idOf, isKeyOf, keyOf, parsedEntries } from './keys.ts'
 import { type Step, transact } from './transaction.ts'
 import { withUnknownFields } from './unknown-fields.ts'
 
@@ -27,7 +27,7 @@ export interface Records<V> {
   get(id: string): Promise<Revised<V> | undefined>
   has(id: string): Promise<boolean>
   ids(idPrefix?: string): Promise<string[]>
-  /** In the order of their ids. Throws when one cannot be read. */
+  /** In the order of their ids. Readers may share them, so they must not be changed. Throws when one cannot be read. */
   list(idPrefix?: string): Promise<Revised<V>[]>
   /** The same without those that only a newer version can read. */
   listReadable(idPrefix?: string): Promise<Revised<V>[]>
@@ -58,6 +58,12 @@ export function openRecords<V>(store: Store, type: RecordType<V>): Records<V> {
     value: parseStored(schema, value),
     revision,
   })
+  const listed = parsedEntries<Revised<V>>(type)
+  const fromList = (entry: Entry) => {
+    const record = listed.get(entry) ?? toRecord(entry)
+    listed.set(entry, record)
+    return record
+  }
   const conditionsOf = (id: string, revision: number | undefined) =>
     revision === undefined ? [] : [{ key: keyOf(type, id), revision }]
 
@@ -89,11 +95,14 @@ export function openRecords<V>(store: Store, type: RecordType<V>): Records<V> {
     get,
     has: async id => (await store.get(keyOf(type, id))) !== undefined,
     ids: async idPrefix => (await entriesOf(store, type, idPrefix)).map(({ key }) => idOf(type, key)),
-    list: async idPrefix => (await entriesOf(store, type, idPrefix)).map(toRecord),
+    list: async idPrefix => (await entriesOf(store, type, idPrefix)).map(fromList),
     listReadable: async idPrefix =>
-      (await entriesOf(store, type, idPrefix)).flatMap(({ key, value: stored, revision }) => {
-        const value = tryParseStored(schema, stored)
-        return value === undefined ? [] : [{ id: idOf(type, key), value, revision }]
+      (await entriesOf(store, type, idPrefix)).flatMap(entry => {
+        try {
+          return [fromList(entry)]
+        } catch {
+          return []
+        }
       }),
     put: (id, value, ifRevision) => transact(store, [putting(id, value, ifRevision)]),
     async change(id, change) {

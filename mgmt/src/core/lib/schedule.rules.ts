@@ -5,18 +5,24 @@ import { type Schedule, WEEKDAYS } from './schedule.schema.ts'
 const HOUR = 3_600_000
 const DAY = 24 * HOUR
 
+/** By time zone. Creating one takes far longer than using it. */
+const formats = new Map<string, Intl.DateTimeFormat>()
+
 /** The local time in this zone, as if it were UTC. */
 function shownAt(moment: number, timeZone: string): number {
-  const format = new Intl.DateTimeFormat('en', {
-    timeZone,
-    hourCycle: 'h23',
-    year: 'numeric',
-    month: 'numeric',
-    day: 'numeric',
-    hour: 'numeric',
-    minute: 'numeric',
-    second: 'numeric',
-  })
+  const format =
+    formats.get(timeZone.toLowerCase()) ??
+    new Intl.DateTimeFormat('en', {
+      timeZone,
+      hourCycle: 'h23',
+      year: 'numeric',
+      month: 'numeric',
+      day: 'numeric',
+      hour: 'numeric',
+      minute: 'numeric',
+      second: 'numeric',
+    })
+  formats.set(timeZone.toLowerCase(), format)
   const parts = Object.fromEntries(format.formatToParts(moment).map(({ type, value }) => [type, Number(value)]))
   const { year = 0, month = 1, day = 1, hour = 0, minute = 0, second = 0 } = parts
   return Date.UTC(year, month - 1, day, hour, minute, second)

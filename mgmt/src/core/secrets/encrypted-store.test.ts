@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { sharedPasswordRecord as record } from '../../storage/iscsi/iscsi.kind.ts'
 import { keyOf } from '../kinds/keys.ts'
 import { openRecords } from '../kinds/record-store.ts'
+import { LONG_LIST } from '../store/listings.ts'
 import { openSqliteStore, type SqliteStore } from '../store/sqlite.ts'
 import { encryptedStore } from './encrypted-store.ts'
 import { openHostKeyring } from './host-keyring.ts'
@@ -99,4 +100,13 @@ it('lets a secret be replaced when the key is damaged, and preserves the others'
   await records.put('a', { ...(await records.get('a'))?.value, password: 'again' })
   expect(await secretsIn(store)).toMatchObject([{ isReadable: true }, { isReadable: false }])
   expect((await (await open()).records.get('a'))?.value.mutual).toEqual(LOGIN.mutual)
+})
+
+it('decrypts a long list too, by its own prefix and by a shorter one', async () => {
+  const { store, records } = await open()
+  await Promise.all(Array.from({ length: LONG_LIST }, (_, at) => records.put(`${at}`, LOGIN)))
+  for (const prefix of [keyOf(record), '/'])
+    expect(
+      (await store.list(prefix)).entries.filter(({ key }) => key.startsWith(keyOf(record))).map(({ value }) => value),
+    ).toEqual(Array(LONG_LIST).fill(LOGIN))
 })

@@ -1,13 +1,14 @@
+import { LONG_LIST } from '../store/listings.ts'
 import type { Operation, Store } from '../store/store.ts'
 import type { Keyring } from './envelope.ts'
-import { declaredSecrets, decryptFields, encryptFields } from './fields.ts'
+import { declaredSecrets, decryptFields, encryptFields, mayHaveSecrets } from './fields.ts'
 
 const writesSecrets = ({ op, key }: Operation) => op === 'put' && declaredSecrets(key) !== undefined
 
 /** Encrypts the fields that are declared as `secrets` on their way into `inner`, and decrypts them on their way out. */
 export function encryptedStore<S extends Store>(inner: S, keyring: Keyring): S {
   const decrypted = <E extends { key: string; value?: unknown }>(entry: E): E =>
-    entry.value === undefined || declaredSecrets(entry.key) === undefined
+    declaredSecrets(entry.key) === undefined || entry.value === undefined
       ? entry
       : { ...entry, value: decryptFields(entry.key, entry.value, keyring) }
 
@@ -24,7 +25,9 @@ export function encryptedStore<S extends Store>(inner: S, keyring: Keyring): S {
     },
     async list(prefix, options) {
       const { entries, revision } = await inner.list(prefix, options)
-      return { entries: entries.map(decrypted), revision }
+      // For a long list, that is quicker than looking up the declaration of each entry.
+      const isPlain = entries.length >= LONG_LIST && !mayHaveSecrets(prefix)
+      return { entries: isPlain ? entries : entries.map(decrypted), revision }
     },
     async commit(operations, conditions) {
       const encrypts = operations.some(writesSecrets)

@@ -1,6 +1,6 @@
 import { createHmac, randomBytes } from 'node:crypto'
 import { ALL_RECORDS } from '../kinds/keys.ts'
-import { declarationOf } from '../kinds/registry.ts'
+import { allDeclarations, declarationOf } from '../kinds/registry.ts'
 import { decrypt, Envelope, encrypt, KEY_BYTES, type Keyring } from './envelope.ts'
 import type { SecretFields, SecretType } from './secret.schema.ts'
 
@@ -16,6 +16,13 @@ export interface SecretField {
 
 export const declaredSecrets = (key: string): SecretFields | undefined =>
   declarationOf(key.slice(ALL_RECORDS.length))?.secrets
+
+/** Whether any key with this prefix can have secrets. */
+export const mayHaveSecrets = (prefix: string): boolean =>
+  allDeclarations().some(({ key, secrets }) => {
+    const declared = ALL_RECORDS + key
+    return secrets !== undefined && (declared.startsWith(prefix) || prefix.startsWith(declared))
+  })
 
 const valueAt = (value: unknown, path: string): unknown =>
   path.split('.').reduce((parent, name) => Object(parent)[name], value)

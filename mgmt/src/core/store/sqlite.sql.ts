@@ -1,17 +1,11 @@
 import type { SqlDatabase } from './database.ts'
 import type { Outcome } from './group-commit.ts'
+import { listings, type Row, toEntry } from './listings.ts'
 import type { Change, CommitResult, Condition, Entry, Operation } from './store.ts'
 
 export interface CommitRequest {
   operations: readonly Operation[]
   conditions: readonly Condition[]
-}
-
-interface Row {
-  key: string
-  value: string
-  revision: number
-  create_revision: number
 }
 
 interface HistoryRow {
@@ -20,13 +14,6 @@ interface HistoryRow {
   key: string
   value: string | null
 }
-
-const toEntry = (row: Row): Entry => ({
-  key: row.key,
-  value: JSON.parse(row.value),
-  revision: row.revision,
-  createRevision: row.create_revision,
-})
 
 /** The end of the key range with this prefix: keys are printable ASCII, below 0x7f. */
 const endOf = (prefix: string): string => `${prefix}\x7f`
@@ -55,6 +42,11 @@ export function statements(db: SqlDatabase) {
      WHERE (revision, ordinal) > (?, ?) AND revision <= ? AND key >= ? AND key < ? ORDER BY revision, ordinal LIMIT ?`,
   )
   const changedKeys = db.prepare<[number], string>('SELECT key FROM history WHERE revision > ?').pluck()
+  const changedIn = db
+    .prepare<[number, string, string], string>(
+      'SELECT DISTINCT key FROM history WHERE revision > ? AND key >= ? AND key < ?',
+    )
+    .pluck()
   const forget = db.prepare<[number]>('DELETE FROM history WHERE revision <= ?')
   const leases = db.prepare<[], { id: string; ttl: number }>('SELECT id, ttl_seconds AS ttl FROM lease')
   const addLease = db.prepare<[string, number]>('INSERT INTO lease (id, ttl_seconds) VALUES (?, ?)')
@@ -63,6 +55,13 @@ export function statements(db: SqlDatabase) {
 
   const revision = () => meta.get('revision') ?? 0
   const compacted = () => meta.get('compacted') ?? 0
+
+  const lists = listings({
+    rows: prefix => list.all(prefix, endOf(prefix), '', -1),
+    row: key => get.get(key),
+    changed: (prefix, after) => (after < compacted() ? undefined : changedIn.all(after, prefix, endOf(prefix))),
+    revision,
+  })
 
   /** The revision at which the history was last shortened by its size, and what was added since. */
   let recent = { from: revision(), length: 0 }
@@ -108,12 +107,15 @@ export function statements(db: SqlDatabase) {
     revision,
     compacted,
     trim,
+    /** After a change that is not in the history. */
+    forgetLists: lists.clear,
     get: (key: string): Entry | undefined => {
       const row = get.get(key)
       return row === undefined ? undefined : toEntry(row)
     },
     list: db.transaction((prefix: string, after: string, limit: number) => ({
-      entries: list.all(prefix, endOf(prefix), after, limit).map(toEntry),
+      entries:
+        after === '' && limit < 0 ? lists.of(prefix) : list.all(prefix, endOf(prefix), after, limit).map(toEntry),
       revision: revision(),
     })),
     /** Several commits that are written to disk together. One that fails has no effect on the others. */

@@ -72,6 +72,7 @@ export function openCopy(path: string, keepRevisions: number) {
     /** Replaces everything by the content of etcd at a revision. Watchers have to list again. */
     replace: db.transaction((origin: Origin, entries: readonly Remote[], revision: number) => {
       clear.run()
+      sql.forgetLists()
       noLeases.run()
       for (const { key, value, revision, createRevision } of entries)
         if (isRecord(key) && value !== undefined) put.run(key, value, revision, createRevision)
