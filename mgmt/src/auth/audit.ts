@@ -9,6 +9,8 @@ const KEEP_RECORDS = 200_000
 const KEEP_REFUSED = 20_000
 /** Limits are enforced once per this many records. */
 const PRUNE_EVERY = 1_000
+/** The records that one step of pruning counts. */
+const SLICE = 20_000
 /** Refused unauthenticated requests that are recorded per minute, so that a flood displaces nothing. */
 const ANONYMOUS_PER_MINUTE = 60
 /** Refusals of one user that are recorded in a row. After that, one is recorded per minute. */
@@ -47,25 +49,52 @@ export function auditStore<Details = never>(
     `SELECT ${columns} FROM audit WHERE at < @at OR (at = @at AND id < @before) ORDER BY id DESC LIMIT @limit`,
   )
   const count = db.prepare<[], number>('SELECT count(*) FROM audit').pluck()
-  const pruneRefused = db.prepare<[number]>(
-    `DELETE FROM audit WHERE outcome = 'refused' AND id <=
-       (SELECT id FROM audit WHERE outcome = 'refused' ORDER BY id DESC LIMIT 1 OFFSET ?)`,
+  const nthRefused = db
+    .prepare<[number], number>("SELECT id FROM audit WHERE outcome = 'refused' ORDER BY id DESC LIMIT 1 OFFSET ?")
+    .pluck()
+  const pruneRefused = db.prepare<[number]>("DELETE FROM audit WHERE outcome = 'refused' AND id <= ?")
+  const byCaller = db.prepare<[number], Count & { lastId: number }>(
+    `SELECT who AS name, count(*) AS count, max(id) AS lastId
+     FROM (SELECT id, who FROM audit WHERE id > ? ORDER BY id LIMIT ${SLICE}) GROUP BY who`,
   )
-  const byCaller = db.prepare<[], Count>('SELECT who AS name, count(*) AS count FROM audit GROUP BY who')
   const pruneOf = db.prepare<[string, number]>(
     'DELETE FROM audit WHERE id IN (SELECT id FROM audit WHERE who = ? ORDER BY id LIMIT ?)',
   )
-  /** Those who have most records lose their oldest. */
-  const prune = db.transaction(() => {
+  /** Those who have most records lose their oldest. In a long log, it yields after each statement. */
+  function* prune(): Generator<void> {
+    const isLong = (count.get() ?? 0) > SLICE
+    const lastRefused = nthRefused.get(keepRefused)
+    if (isLong) yield
+    if (lastRefused !== undefined) pruneRefused.run(lastRefused)
     if ((count.get() ?? 0) <= keepRecords) return
-    for (const [who, surplus] of surplusOf(byCaller.all(), consumerNamed, keepRecords)) pruneOf.run(who, surplus)
-  })
+    const totals = new Map<string, number>()
+    for (let after = 0, rows = byCaller.all(after); rows.length > 0; rows = byCaller.all(after)) {
+      for (const { name, count, lastId } of rows) {
+        totals.set(name, (totals.get(name) ?? 0) + count)
+        after = Math.max(after, lastId)
+      }
+      if (isLong) yield
+    }
+    const counts = [...totals].map(([name, count]) => ({ name, count }))
+    for (const [who, surplus] of surplusOf(counts, consumerNamed, keepRecords)) {
+      pruneOf.run(who, surplus)
+      if (isLong) yield
+    }
+  }
   const write = db.transaction((record: Omit<AuditRecord, 'id'>, details: Details | undefined) => {
     const numbered = { id: Number(insert.run(record).lastInsertRowid), ...record }
     chain(numbered, details)
     return numbered
   })
   let sincePrune = 0
+  let pruning: Generator<void> | undefined
+  /** Each new record takes a step, so that no request waits for all of them. */
+  const pruneStep = () => {
+    const steps = pruning ?? prune()
+    pruning = undefined
+    if (steps.next().done) sincePrune = 0
+    else pruning = steps
+  }
   let minute = 0
   let anonymous = 0
 
@@ -99,11 +128,7 @@ export function auditStore<Details = never>(
       const record = write({ ...entry, who, at: new Date(now()).toISOString() }, details)
       written?.(record, details)
       sincePrune += 1
-      if (sincePrune >= PRUNE_EVERY) {
-        pruneRefused.run(keepRefused)
-        prune()
-        sincePrune = 0
-      }
+      if (sincePrune >= PRUNE_EVERY) pruneStep()
       return true
     },
     /** Newest first, those before record `before`. */

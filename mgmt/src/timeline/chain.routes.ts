@@ -19,7 +19,7 @@ const config = { permission: 'audit:read' } as const
 const MAX_COPY_BYTES = 16 * 1024 * 1024
 
 export interface ChainPort {
-  held(query: HeldQuery): HeldRecords
+  held(query: HeldQuery): Promise<HeldRecords>
   keep(hostId: string, copy: ChainCopy): ChainHead | undefined
   check(): Promise<ChainReport>
   compare(chainId: string, head: ChainHead): ChainVerdict['verdict']

@@ -61,6 +61,7 @@ export function chainStore(db: SqlDatabase, hostId: string) {
 
   return {
     all: () => all.all(),
+    get: (chainId: string) => get.get(chainId),
     /** Oldest first. */
     after: (chainId: string, seq: number, limit: number) => after.all(chainId, seq, limit),
     has: (entryId: string) => withId.get(entryId) !== undefined,

@@ -14,6 +14,7 @@ import { retentionStore } from './retention.store.ts'
 const LIMITS = {
   streams: { changes: 100, refusals: 5, bulk: 5, tasks: 5, alerts: 100 },
   copied: { perChain: 4, total: 6 },
+  slice: 1_000,
 }
 const REQUEST = {
   who: 'admin',
@@ -30,7 +31,7 @@ const day = (number: number) => new Date(number * 86_400_000).toISOString()
 const consumerNamed = (user: string) => ({ user, projectIds: [user.charAt(0)], isAdministrator: user === 'admin' })
 
 /** A host that has recorded one request on each of the days 1 to 10. */
-function host() {
+function host(slice = LIMITS.slice) {
   const ref = { kind: 'hosts', id: newId(), name: 'alpha' }
   const db = openHostDatabase(':memory:')
   const [chains, backlog, events, log] = [
@@ -39,7 +40,7 @@ function host() {
     createEventHub(),
     pino({ enabled: false }),
   ]
-  const limits = retentionStore(db, chains, ref.id, LIMITS)
+  const limits = retentionStore(db, chains, ref.id, { ...LIMITS, slice })
   const tasks = createTaskRunner(db, events, log)
   const parts = {
     chains,
@@ -71,7 +72,9 @@ function host() {
     audit,
     recorder,
     tasks,
-    prune: (before: number) => limits.prune(day(before), noteOf),
+    slices: (before: number) => limits.prune(day(before), noteOf),
+    prune: (before: number) => [...limits.prune(day(before), noteOf)],
+    crowding: () => limits.crowding('changes', consumerNamed),
     count: (where = 'true') => db.prepare(`SELECT count(*) FROM link WHERE ${where}`).pluck().get(),
     async problems() {
       const reports = await Promise.all(chains.all().map(chain => checkChain(chains, chain, backlog.record)))
@@ -103,6 +106,31 @@ describe('retention', () => {
     expect(await problems()).toMatch(/record 7 is missing/)
   })
 
+  it('removes a slice at a time, and the chain is verifiable after each', async () => {
+    const { audit, slices, count, problems } = host(3)
+    const left = []
+    for (const _ of slices(9)) left.push([count("who = 'admin'"), audit.count(), await problems()])
+    expect(left).toEqual([
+      [7, 10, ''],
+      [4, 10, ''],
+      [2, 7, ''],
+      [2, 4, ''],
+    ])
+    expect([count("who = 'admin'"), audit.count(), await problems()]).toEqual([2, 2, ''])
+  })
+
+  it('counts each slice once for the shares, and not what it has removed', () => {
+    const { audit, prune, crowding } = host(7)
+    const isCrowding = () => crowding()(consumerNamed('admin'))
+    for (let index = 0; index < 39; index++) audit.record(REQUEST)
+    const [first, second] = [prune(0).length, prune(0).length]
+    expect([first, second, isCrowding()]).toEqual([8, 2, false])
+    audit.record(REQUEST)
+    expect(isCrowding()).toBe(true)
+    prune(2)
+    expect(isCrowding()).toBe(false)
+  })
+
   it('lets neither refused requests nor one project displace other changes', async () => {
     const { audit, prune, count, problems } = host()
     for (let index = 0; index < 500; index++) audit.record({ ...REQUEST, who: 'eve', outcome: 'refused', status: 403 })
@@ -115,7 +143,7 @@ describe('retention', () => {
   })
 
   it('bounds the copies, which only grow at their end', () => {
-    const keeper = host()
+    const keeper = host(1)
     for (const other of [host(), host()]) {
       const chainId = other.chains.all()[0]?.id ?? ''
       const copy = { chainId, stream: 'changes', links: other.chains.after(chainId, 0, 100) }
@@ -127,6 +155,8 @@ describe('retention', () => {
     }
     keeper.prune(0)
     expect(keeper.count()).toBe(10 + LIMITS.copied.total)
+    keeper.prune(11)
+    expect(keeper.chains.all().map(({ hostId }) => hostId)).toEqual([keeper.id])
   })
 })
 

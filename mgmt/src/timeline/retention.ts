@@ -1,8 +1,10 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core } from '../core/api/ports.ts'
 import { openSingleton } from '../core/kinds/record-store.ts'
 import { newId } from '../core/lib/id.ts'
+import { inTurns } from '../core/lib/in-turn.ts'
 import type { ChainHead } from './chain.schema.ts'
 import type { Recorded } from './chain.store.ts'
 import { DETAIL } from './filter.rules.ts'
@@ -45,10 +47,12 @@ export function createRetention(
     removed,
     detail: DETAIL.requests,
   })
-  const prune = async () => {
-    const before = await cutoff()
-    if (readers === 0) store.prune(before, noteOf)
-  }
+  const inTurn = inTurns()
+  const prune = () =>
+    inTurn(async () => {
+      const slices = store.prune(await cutoff(), noteOf)
+      while (readers === 0 && !slices.next().done) await nextTurn()
+    })
 
   return {
     get,

@@ -17,7 +17,7 @@ const EXPORT_PAGE = 500
 interface Parts {
   hostId: string
   peers: MemberPort
-  search(filter: Filter): HeldRecords
+  search(filter: Filter): Promise<HeldRecords>
   /** The alerts whose entries cannot be in the chains yet, because the feature level is too low. */
   unchainedAlerts(): Alert[]
 }
@@ -34,7 +34,7 @@ export function createTimelineService({ hostId, peers, search, unchainedAlerts }
   const held = (query: HeldQuery) => search(filterOf(query, positionOf(query.pageToken)))
 
   const gather = async (query: HeldQuery, extra: readonly Found[] = []) => {
-    const responses = new Map([[hostId, held(query)]])
+    const responses = new Map([[hostId, await held(query)]])
     const silent = new Map<string, TimelineGap['reason']>()
     const signal = AbortSignal.timeout(TIMEOUT_MS)
     const ask = async (id: string) => {

@@ -50,8 +50,8 @@ function checkAlerts(site: Site, outages: readonly Outage[]): void {
   }
 }
 
-function checkHistory(site: Site, outages: readonly Outage[], before: readonly TimelineEntry[]): TimelineEntry[] {
-  const entries = site.timeline()
+async function checkHistory(site: Site, outages: readonly Outage[], before: readonly TimelineEntry[]) {
+  const entries = await site.timeline()
   for (const entry of before)
     assert.deepEqual(
       entries.find(({ id }) => id === entry.id),
@@ -129,12 +129,12 @@ export async function randomRun(seed: number, trace: (text: string) => void): Pr
       for (const outage of outages) outage.mustBeKnown ||= outage.until === Infinity && site.hasQuorum()
       say('quiet')
       checkAlerts(site, outages)
-      entries = checkHistory(site, outages, entries)
+      entries = await checkHistory(site, outages, entries)
     }
   } finally {
     for (const { at, alert } of site.messages)
       trace(`message ${new Date(at).toISOString()} ${alert.title} ${alert.endedAt}`)
-    for (const { at, sentence } of site.timeline()) trace(`entry ${at} ${sentence}`)
+    for (const { at, sentence } of await site.timeline()) trace(`entry ${at} ${sentence}`)
     await site.close()
   }
 }

@@ -147,7 +147,11 @@ export function createSite(names: readonly string[], random: Random) {
       }
       const core = parts as unknown as Core
       // The other sources of problems fail.
-      const given = { cluster, hosts: () => [{ id, name, state: { status: 'online' } }], isFenced: () => false }
+      const given = {
+        cluster,
+        hosts: () => [{ id, name, state: { status: 'online', vms: { total: 0 } } }],
+        isFenced: () => false,
+      }
       const port = new Proxy(given, { get: (_, key) => Reflect.get(given, key) ?? fail }) as unknown as MonitoringPort
       const stopped = stoppedHosts(store, id)
       const observer = createObserver(core, port, { health: unused, stopped, scale: 1 })
@@ -226,10 +230,12 @@ export function createSite(names: readonly string[], random: Random) {
       spreadNews()
     },
     /** Oldest first. Hosts that are down count as copied completely. */
-    timeline() {
+    async timeline() {
       const filter = filterOf({ kind: 'alert', detail: 0, limit: MAX_ENTRIES }, undefined)
-      const responses = new Map(hosts.map(({ id, disk }) => [id, searchStore(disk.db, id)(filter)]))
-      return merge(responses, [], MAX_ENTRIES)
+      const held = hosts.map(
+        async ({ id, disk }) => [id, await searchStore(disk.db, id, 100 * MAX_ENTRIES)(filter)] as const,
+      )
+      return merge(new Map(await Promise.all(held)), [], MAX_ENTRIES)
         .found.map(({ entry }) => entry)
         .reverse()
     },
