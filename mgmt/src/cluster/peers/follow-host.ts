@@ -60,8 +60,10 @@ export interface HostViews {
    * reading them has failed.
    */
   catchingUp(kind: string): Promise<unknown> | undefined
-  /** Reads the load again, unless it was read recently. */
+  /** Reads the load again, unless it was read recently. Publishes the items that have come or gone without an event. */
   refresh(kind: string): void
+  /** Asks for an item again, if it is in this copy. A host sends no events for what another one has taken over. */
+  recheck(kind: string, id: string): void
   /** Reports that everything may have changed. */
   publishAll(): void
   /** The same, after a reader that could not wait received old data. */
@@ -124,39 +126,46 @@ export function followHost(
   }
 
   const keepTask = (task: Item) => {
-    const tasks = of('tasks') as Map<string, Item>
+    const tasks = of('tasks')
     tasks.set(task.id, task)
     // Ids sort by time, and a map keeps the order in which tasks were created.
     if (tasks.size > 2 * TASKS) for (const id of [...tasks.keys()].sort().slice(0, TASKS)) tasks.delete(id)
   }
+  const readItem = async (kind: string, id: string) => {
+    const item = await get(`${kind}/${id}`)
+    const place = kind === 'vms' ? OnHost.safeParse(item).data?.state.hostId : undefined
+    if (item === undefined || (place ?? hostId) !== hostId) of(kind).delete(id)
+    else of(kind).set(id, Item.parse(item))
+  }
   const note = async (event: ApiEvent) => {
     if (event.type === 'task') keepTask(event.task)
-    else if (isFollowed(event.kind)) {
-      const items = of(event.kind) as Map<string, Item>
-      const item = event.change === 'deleted' ? undefined : await get(`${event.kind}/${event.id}`)
-      const place = event.kind === 'vms' ? OnHost.safeParse(item).data?.state.hostId : undefined
-      if (item === undefined || (place ?? hostId) !== hostId) items.delete(event.id)
-      else items.set(event.id, Item.parse(item))
-    }
+    else if (event.change === 'deleted') of(event.kind).delete(event.id)
+    else if (isFollowed(event.kind)) await readItem(event.kind, event.id)
     publish(event)
   }
 
-  const noteInTurn = (event: ApiEvent): Promise<void> => {
-    const kind = event.type === 'task' ? taskCollection.name : event.kind
-    const noting = inTurn(() => note(event))
-    const ended: Promise<unknown> = noting.catch(() => {}).then(() => unread.get(kind) === ended && unread.delete(kind))
+  /** Readers of the list wait for it. */
+  const changeInTurn = (kind: string, change: () => Promise<void>): Promise<void> => {
+    const changing = inTurn(change)
+    const ended: Promise<unknown> = changing
+      .catch(() => {})
+      .then(() => unread.get(kind) === ended && unread.delete(kind))
     unread.set(kind, ended)
-    return noting
+    return changing
   }
+  const noteInTurn = (event: ApiEvent) =>
+    changeInTurn(event.type === 'task' ? taskCollection.name : event.kind, () => note(event))
 
   /** Readers in the meantime have received old data, or that of the records. */
   let isLate = false
-  const publishList = (kind: string) => {
+  const publishList = (kind: string, ids: Iterable<string> = of(kind).keys()) => {
     if (kind === taskCollection.name) return
     const at = new Date().toISOString()
-    for (const id of of(kind).keys()) publish({ type: 'resource', seq: 0, at, kind, id, change: 'updated' })
+    for (const id of ids) publish({ type: 'resource', seq: 0, at, kind, id, change: 'updated' })
   }
-  const publishAll = () => followedLists().forEach(publishList)
+  const publishAll = () => {
+    for (const kind of followedLists()) publishList(kind)
+  }
 
   /** A host refuses some lists while its service starts, and sends no event when that is over. */
   const retryList = (kind: string, connection: AbortSignal) =>
@@ -256,7 +265,14 @@ export function followHost(
     refresh(kind) {
       if (!isReady || performance.now() < (refreshAt.get(kind) ?? 0)) return
       refreshAt.set(kind, Number.POSITIVE_INFINITY)
-      inTurn(() => readList(kind)).catch(() => refreshAt.set(kind, 0))
+      inTurn(async () => {
+        const before = new Set(of(kind).keys())
+        await readList(kind)
+        publishList(kind, before.symmetricDifference(of(kind)))
+      }).catch(() => refreshAt.set(kind, 0))
+    },
+    recheck(kind, id) {
+      if (of(kind).has(id)) changeInTurn(kind, () => readItem(kind, id)).catch(() => refreshAt.set(kind, 0))
     },
   }
 }

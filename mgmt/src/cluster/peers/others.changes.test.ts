@@ -2,7 +2,7 @@ import { testWorkers } from '../../testing/core.ts'
 import '../../host/overview/host.kind.ts'
 import { PassThrough, Readable } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { afterEach, expect, it } from 'vitest'
+import { afterEach, expect, it, vi } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import type { Members } from '../membership/members.ts'
 import type { PeerClient } from './client.ts'
@@ -11,11 +11,14 @@ import { followOthers } from './others.ts'
 const PATIENT_MS = 600_000
 const id = newId()
 let end = () => {}
-afterEach(() => end())
+afterEach(() => {
+  end()
+  vi.restoreAllMocks()
+})
 
 /** Follows one host in maintenance mode, whose responses the test can hold back. */
 async function followed() {
-  const bravo = { maintenance: 'on', events: new PassThrough(), isDown: false, refusals: 0 }
+  const bravo = { maintenance: 'on', events: new PassThrough(), isDown: false, refusals: 0, isGone: false }
   const published: unknown[] = []
   let gate = { asked: () => {}, open: Promise.resolve() }
   const request = async (_: string, { path }: { path: string }) => {
@@ -29,6 +32,7 @@ async function followed() {
     gate.asked()
     await gate.open
     const item = { id, maintenance: bravo.maintenance }
+    if (bravo.isGone) return Object.assign(Readable.from(['{}']), { statusCode: 404 })
     const body = path.endsWith(id) ? item : { items: path.startsWith('/api/v1/hosts') ? [item] : [] }
     return Object.assign(Readable.from([JSON.stringify(body)]), { statusCode: 200 })
   }
@@ -97,4 +101,22 @@ it('stops waiting when the host cannot be reconnected', async () => {
   bravo.events.end()
   await nextTurn()
   expect(await maintenance()).toBe('on')
+})
+
+it('an item that another host has deleted leaves this copy too, unless its host still has it', async () => {
+  const { bravo, others, maintenance } = await followed()
+  others.deleted('hosts', id)
+  expect(await maintenance()).toBe('on')
+  bravo.isGone = true
+  others.deleted('hosts', id)
+  expect(await maintenance()).toBeUndefined()
+})
+
+it('a refresh publishes what has gone without an event', async () => {
+  const { bravo, maintenance, published } = await followed()
+  bravo.isGone = true
+  vi.spyOn(performance, 'now').mockReturnValue(performance.now() + PATIENT_MS)
+  await maintenance()
+  await expect.poll(() => published, { timeout: 20_000 }).toMatchObject([{ kind: 'hosts', id }])
+  expect(await maintenance()).toBeUndefined()
 })

@@ -30,6 +30,8 @@ export interface Others {
   find(hostId: string, kind: string, id: string): Promise<Item | undefined>
   /** Starts to follow them before the first request. */
   follow(): void
+  /** After any host has deleted an item, which the copy of a former host of it may still have. */
+  deleted(kind: string, id: string): void
 }
 
 export function followOthers(options: {
@@ -136,5 +138,8 @@ export function followOthers(options: {
       return (await fromRecords(hostId, kind)).find(item => item.id === id)
     },
     follow: () => void followAll(),
+    deleted(kind, id) {
+      for (const [hostId, { views }] of followed) if (peers.contacts.of(hostId).responds) views.recheck(kind, id)
+    },
   }
 }

@@ -70,9 +70,10 @@ export function poolRoutes({
       sites: 'open',
       members: 'visible',
       shows: 'pools',
-      run: async ({ id, etag }) => {
+      run: async ({ id, etag, request }) => {
         etag(await pools.revisionOf(id))
-        return await pools.get(id)
+        const pool = await pools.get(id)
+        return pool.state.hosts === undefined ? pool : withAllHosts(pool, await fromOtherHosts<Pool>(request, 'pools'))
       },
     })
 
