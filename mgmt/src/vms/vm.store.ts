@@ -1,5 +1,5 @@
 import { ApiError, notFound } from '../core/api/errors.ts'
-import { type CachedRecords, cachedRecords } from '../core/kinds/cached-records.ts'
+import { type CachedRecords, cachedRecords, recordIndex } from '../core/kinds/cached-records.ts'
 import type { StoredRecord } from '../core/kinds/declarations.ts'
 import { openKind, type RecordKeeper } from '../core/kinds/kind-store.ts'
 import { claimAmong } from '../core/kinds/names.ts'
@@ -12,6 +12,8 @@ export type StoredVm = StoredRecord<VmConfig>
 export interface VmRecords extends CachedRecords<VmConfig> {
   /** All records. Throws `unavailable` until `load` has succeeded, because resources would appear to be unused. */
   complete(): Iterable<StoredVm>
+  /** Those of `complete` that use a volume, an image or a network. */
+  usersOf(resourceId: string): StoredVm[]
   /** Throws `not_found`, but `unavailable` until `load` has succeeded: the VM would appear to be deleted. */
   known(id: string): StoredVm
   /** The part of a commit that gives a VM a static address. */
@@ -19,7 +21,12 @@ export interface VmRecords extends CachedRecords<VmConfig> {
 }
 
 export function vmRecords(core: RecordKeeper): VmRecords {
-  const records = cachedRecords(core, vmKind, openKind(core, vmKind))
+  const users = recordIndex(({ config: { disks, nics, cdromImageId, driversImageId } }: StoredVm) => [
+    ...disks.map(({ volumeId }) => volumeId),
+    ...nics.map(({ networkId }) => networkId),
+    ...[cdromImageId, driversImageId].flatMap(id => id ?? []),
+  ])
+  const records = cachedRecords(core, vmKind, openKind(core, vmKind), users)
   let isLoaded = false
   const stillLoading = () => new ApiError('unavailable', 'The service is still reading its VMs. Try again in a moment.')
   return {
@@ -32,6 +39,10 @@ export function vmRecords(core: RecordKeeper): VmRecords {
     complete() {
       if (!isLoaded) throw stillLoading()
       return records.all()
+    },
+    usersOf(resourceId) {
+      if (!isLoaded) throw stillLoading()
+      return users.of(resourceId)
     },
     known(id) {
       const record = records.find(id)

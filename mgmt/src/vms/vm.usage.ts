@@ -20,7 +20,7 @@ export function usageOf(
   holders: VolumeHolders,
 ): Omit<UsagePort, 'growOpenVolume' | 'copyFrozen' | keyof BinUsagePort> {
   const users = (uses: (vm: StoredVm) => boolean) => [...records.complete()].filter(uses)
-  const ofVolume = (volumeId: string) => users(vm => vm.config.disks.some(disk => disk.volumeId === volumeId))
+  const ofVolume = (volumeId: string) => records.usersOf(volumeId)
   return {
     usersOfVolume(id) {
       const standby = holders.holderOf(id)
@@ -60,9 +60,9 @@ export function usageOf(
       if (power === 'running' || power === 'paused') return power
       throw new ApiError('illegal_state', `Not possible for ${vm.name}: ${VM_RULES.moveDisk.reason}`)
     },
-    usersOfImage: id => users(vm => [vm.config.cdromImageId, vm.config.driversImageId].includes(id)).map(ref),
+    usersOfImage: id => records.usersOf(id).map(ref),
     usersOfNetwork: id =>
-      [...records.complete()].flatMap(vm => vm.config.nics.filter(nic => nic.networkId === id).map(() => ref(vm))),
+      records.usersOf(id).flatMap(vm => vm.config.nics.filter(nic => nic.networkId === id).map(() => ref(vm))),
     vmsOnHost(hostId) {
       // Hosts are listed before the VMs are loaded, and no decision depends on this count.
       const count = { total: 0, running: 0 }

@@ -118,6 +118,12 @@ export function createPeers(options: {
     return { store: core.store, all: allHosts(own, () => running?.others) }
   }
 
+  core.events.subscribe(
+    undefined,
+    event => event.type === 'resource' && event.change === 'deleted' && running?.others.deleted(event.kind, event.id),
+    () => core.log.error('deletions no longer reach the lists of other hosts'),
+  )
+
   const failoverCapacity = createFailoverCapacity(core.store, () => cluster().all)
 
   const standIn = () => {
@@ -211,8 +217,8 @@ export function createPeers(options: {
     serveStreams: streams.use,
     all: () => cluster().all,
     hostToStartOn: async vm => (running === undefined ? undefined : await hostToStartOn(vm, cluster())),
-    otherHost: async (vm, to, coming) => await chooseOtherHost(vm, to, coming, cluster()),
-    otherHosts: async (vm, coming) => await judgeOtherHosts(vm, coming, cluster()),
+    otherHost: async (vm, to, coming, batch) => await chooseOtherHost(vm, to, coming, cluster(), batch),
+    otherHosts: async (vm, coming, batch) => await judgeOtherHosts(vm, coming, cluster(), batch),
     failoverCapacity,
     whyNotAdmitted: failoverCapacity.whyNotAdmitted,
     whyReserved: async (vm, starting) => await whyReserved(vm, starting, cluster()),

@@ -5,11 +5,12 @@ import type { Pool } from '../../storage/storage.schema.ts'
 import { testCore } from '../../testing/core.ts'
 import { testSpec } from '../../testing/domain-spec.ts'
 import { recordKey } from '../../testing/keys.ts'
+import { runningVm } from '../../testing/many-hosts.ts'
 import { storedValue } from '../../testing/stored-values.ts'
 import { hardwareOf } from '../../vms/domain-xml/spec.ts'
 import { runningCpuOf } from '../../vms/migration/migration.rules.ts'
 import { memberStore } from '../membership/member.store.ts'
-import type { MovingVm } from '../placement/placement.port.ts'
+import type { Batch, MovingVm } from '../placement/placement.port.ts'
 import { chooseOtherHost, judgeOtherHosts } from './other-host.ts'
 
 test('a VM is moved to a host that reaches the pools with its disks', async () => {
@@ -204,5 +205,39 @@ test('a VM needs the CPUs that it is pinned to, and while it runs also its manuf
     [false, 'echo has no CPU 6, to which the VM is pinned.'],
     [false, null],
   ])
+  await core.close()
+})
+
+test('a batch reads the cluster once, and chooses as single choices do', async () => {
+  const core = testCore()
+  const hosts = ['alpha', 'bravo', 'charlie'].map(
+    name => ({ id: name, name, state: { status: 'online', cpu: { threads: 8 }, memoryBytes: 2 ** 33 } }) as Host,
+  )
+  const vms = Array.from({ length: 9 }, (_, index) => runningVm(index, index < 8 ? 'alpha' : 'bravo'))
+  let reads = 0
+  const counted = async () => {
+    reads += 1
+    return vms
+  }
+  const cluster = { store: core.store, all: { hosts: async () => hosts, vms: counted, pools: async () => [] } }
+  const config = { ...testSpec({}).config, cpus: 2, memoryMiB: 2048 }
+  const moving = vms.slice(0, 8).map(({ id, name }) => ({ id, name, config, hostId: 'alpha' }))
+  // The last one is being migrated already, and takes its capacity from all before it.
+  const underWay = [{ vmId: moving[7]?.id ?? '', hostId: 'charlie', cpus: 2, memoryMiB: 2048 }]
+  const choose = async (isBatch: boolean) => {
+    const batch: Batch = { planned: [] }
+    const targets = []
+    for (const vm of moving) {
+      const { bestId } = await (isBatch
+        ? judgeOtherHosts(vm, underWay, cluster, batch)
+        : judgeOtherHosts(vm, [...underWay, ...batch.planned], cluster))
+      if (bestId !== null) batch.planned.push({ vmId: vm.id, hostId: bestId, cpus: 2, memoryMiB: 2048 })
+      targets.push(bestId)
+    }
+    return targets
+  }
+  const inBatch = await choose(true)
+  expect([reads, inBatch]).toEqual([1, ['bravo', 'charlie', 'bravo', 'charlie', null, null, null, 'charlie']])
+  expect(await choose(false)).toEqual(inBatch)
   await core.close()
 })

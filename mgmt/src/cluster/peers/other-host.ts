@@ -8,37 +8,16 @@ import { whyCpuCannotContinue } from '../../model/hardware/cluster-cpu.rules.ts'
 import { whyCannotPin } from '../../model/hardware/cpu-layout.rules.ts'
 import { neededCpuLevel } from '../../model/hardware/cpu-level.rules.ts'
 import { whyHostCannotRun } from '../../model/hardware/presets.rules.ts'
-import type { GuestCpu } from '../../model/members/member.kind.ts'
-import type { Vm, VmConfig } from '../../model/vms/vm.schema.ts'
+import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { memberStore } from '../membership/member.store.ts'
 import { withRules } from '../placement/placement.affinity.ts'
 import { imagesMissingOn, neededImages } from '../placement/placement.images.ts'
-import type { IncomingVm, MoveChoices, MoveTo, MovingVm, PlacementPort } from '../placement/placement.port.ts'
+import type { Batch, IncomingVm, MoveChoices, MoveTo, MovingVm, PlacementPort } from '../placement/placement.port.ts'
 import { judgeReservations } from '../placement/placement.resource-pools.ts'
 import { type HostCapacity, placeVm, whyNotOn } from '../placement/placement.rules.ts'
-import {
-  type AllHosts,
-  capacitiesOf,
-  onOneHost,
-  placed,
-  type Reference,
-  unreachablePools,
-} from '../placement/placement.ts'
-import { distinct, withIncoming } from '../placement/reservation.rules.ts'
-import { reservedVms } from '../placement/reservations.ts'
-
-interface Cluster {
-  store: Store
-  all: AllHosts
-}
-interface Lists {
-  hosts: Host[]
-  vms: Vm[]
-  pools: Pool[]
-  /** By host id. */
-  guestCpus: ReadonlyMap<string, GuestCpu | undefined>
-}
+import { onOneHost, placed, type Reference, unreachablePools } from '../placement/placement.ts'
+import { type Cluster, type Survey, surveyOf } from '../placement/survey.ts'
 
 const ADVICE: Partial<Record<Reference[0], string>> = {
   volumes: 'To copy it, choose a pool when you move this VM.',
@@ -66,24 +45,6 @@ const idsOf = (references: readonly Reference[]): string[] => references.flatMap
 
 const except = (references: readonly Reference[], others: readonly Reference[]): Reference[] =>
   references.filter(([, , id]) => !others.some(other => other[2] === id))
-
-const listsOf = async ({ store, all }: Cluster): Promise<Lists> => {
-  const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
-  const guestCpus = new Map((await memberStore(store).list()).map(({ id, guestCpu }) => [id, guestCpu]))
-  return { hosts, vms, pools, guestCpus }
-}
-
-/** The lists as they would be after these hosts have failed. */
-function withFailed(lists: Lists, downIds: readonly string[]): Lists {
-  if (downIds.length === 0) return lists
-  const hosts = lists.hosts.map(
-    (host): Host => (downIds.includes(host.id) ? { ...host, state: { ...host.state, status: 'offline' } } : host),
-  )
-  const vms = lists.vms.map(
-    (vm): Vm => (downIds.includes(vm.state.hostId) ? { ...vm, state: { ...vm.state, power: 'unknown' } } : vm),
-  )
-  return { ...lists, hosts, vms }
-}
 
 /** What only the host of the VM has, apart from the `copied` volumes, and what to do about it. */
 async function boundBy(store: Store, vm: MovingVm, copied: readonly Reference[]): Promise<string | undefined> {
@@ -120,26 +81,24 @@ const takesSnapshots = ({ snapshots = [] }: MovingVm, copied: readonly Reference
 async function capacitiesFor(
   vm: MovingVm,
   references: readonly Reference[],
-  planned: readonly IncomingVm[],
-  { store, lists }: { store: Store; lists: Lists },
+  { store, lists }: { store: Store; lists: Survey },
 ): Promise<HostCapacity[]> {
-  const { hosts, vms, pools } = lists
-  const others = hosts.filter(({ id }) => id !== vm.hostId)
-  const ofAll = capacitiesOf(hosts, vms, pools)
-  const capacities = ofAll.filter(({ id }) => id !== vm.hostId)
-  // A migration to a host that accepts no VMs will fail, and must not tie the other VMs of its affinity rules to it.
-  const incoming = distinct([...(await reservedVms(store, hosts)), ...planned], vm.id).filter(
-    ({ hostId }) => !capacities.some(({ id, problem }) => id === hostId && problem !== null),
-  )
+  const { hosts, vms, pools, zones } = lists
+  const { incoming, loaded } = lists.without(vm.id)
+  const capacities = loaded.filter(({ id }) => id !== vm.hostId)
   const away = await unreachablePools(store, [...references, ...snapshotsOf(vm)], pools)
   // In its CD drives. Those that are missing are copied.
   const images = await neededImages(store, imagesOf(vm.config))
   const isMigration = hosts.some(({ id, state }) => id === vm.hostId && state.status !== 'offline')
-  const whyReserved = await judgeReservations(store, vm, { capacities: ofAll, vms, incoming }, { isMigration })
-  const zones = await memberStore(store).zones()
+  const whyReserved = await judgeReservations(
+    store,
+    vm,
+    { capacities: lists.capacities, vms, incoming },
+    { isMigration },
+  )
   const candidates = capacities.map(candidate => {
     const pool = away.get(candidate.id)
-    const host = others.find(({ id }) => id === candidate.id)
+    const host = hosts.find(({ id }) => id === candidate.id)
     const { copies, stuck } = imagesMissingOn(host, images, hosts)
     const virtualisation = host?.state.virtualisation
     const cannotRun = virtualisation !== undefined && whyHostCannotRun(vm.config, virtualisation) !== undefined
@@ -151,7 +110,7 @@ async function capacitiesFor(
       whyReserved(candidate.id) ??
       (vm.running && host ? (whyNotWhileRunning(vm, host, lists) ?? null) : null)
     const isInOtherZone = zones.has(vm.hostId) && zones.get(vm.hostId) !== zones.get(candidate.id)
-    return { ...withIncoming(candidate, incoming, vms), problem, copies, isInOtherZone }
+    return { ...candidate, problem, copies, isInOtherZone }
   })
   return await withRules(store, vm, { capacities: candidates, vms, incoming })
 }
@@ -160,7 +119,7 @@ async function capacitiesFor(
 function whyNotWhileRunning(
   { hostId, running }: MovingVm,
   host: Host,
-  { hosts, guestCpus }: Lists,
+  { hosts, guestCpus }: Survey,
 ): string | undefined {
   // QEMU understands the memory that an earlier version sends, but not the other way round.
   if (isOlder(host, hosts, hostId)) return 'has an older version, which cannot take a running VM: update it first'
@@ -178,11 +137,11 @@ function whyNotWhileRunning(
 const isOlder = (host: Host | undefined, hosts: readonly Host[], than: string): boolean =>
   compareVersions(host?.state.version ?? '', hosts.find(({ id }) => id === than)?.state.version ?? '') < 0
 
-const needsOf = ({ id, config }: MovingVm, { vms }: Lists) => ({
+const needsOf = ({ id, config }: MovingVm, { viewsOf }: Survey) => ({
   cpus: config.cpus,
   cpuLevel: neededCpuLevel(config),
   cpuLayout: config,
-  ...chargeOfPlanned(id, config, vms),
+  ...chargeOfPlanned(id, config, viewsOf(id)),
   diskGiB: 0,
   only: [],
 })
@@ -195,6 +154,7 @@ export async function chooseOtherHost(
   { hostId, poolId, downIds = [] }: MoveTo,
   incoming: readonly IncomingVm[],
   cluster: Cluster,
+  batch?: Batch,
 ): ReturnType<PlacementPort['otherHost']> {
   const refuse = (reason: string) => new ApiError('illegal_state', `"${vm.name}" cannot be migrated: ${reason}`)
   const { store } = cluster
@@ -211,11 +171,11 @@ export async function chooseOtherHost(
   const references = [...except(volumesOf(vm), copied), ...target]
   const bound = await boundBy(store, vm, copied)
   if (bound !== undefined) throw refuse(bound)
-  const lists = withFailed(await listsOf(cluster), downIds)
+  const lists = await surveyOf(cluster, { incoming, downIds }, batch)
   const views = lists.pools.filter(({ id }) => id === poolId)
   if (views.length > 0 && !views.some(view => takesSnapshots(vm, copied, view)))
     throw refuse(`its snapshots cannot be copied to the pool "${pool?.name}". Choose a pool that stores files.`)
-  const candidates = (await capacitiesFor(vm, [...references, ...othersOf(vm)], incoming, { store, lists })).filter(
+  const candidates = (await capacitiesFor(vm, [...references, ...othersOf(vm)], { store, lists })).filter(
     ({ id }) => (hostId ?? onlyId ?? id) === id && !downIds.includes(id),
   )
   if (candidates.length === 0)
@@ -239,11 +199,12 @@ export async function judgeOtherHosts(
   vm: MovingVm,
   incoming: readonly IncomingVm[],
   cluster: Cluster,
+  batch?: Batch,
 ): Promise<MoveChoices> {
   const { store } = cluster
   const copied = await localVolumes(store, vm)
   const references = [...except(volumesOf(vm), copied), ...othersOf(vm)]
-  const [bound, lists] = [await boundBy(store, vm, copied), await listsOf(cluster)]
+  const [bound, lists] = [await boundBy(store, vm, copied), await surveyOf(cluster, { incoming }, batch)]
   const usable = lists.pools.filter(pool => takesSnapshots(vm, copied, pool))
   const pools = [...new Map(usable.map(pool => [pool.id, pool])).values()].filter(
     ({ config, state }) => copied.length > 0 && !config.maintenance && state.phase !== 'deleting',
@@ -259,7 +220,7 @@ export async function judgeOtherHosts(
       ? reaches(id, poolId) && reaches(vm.hostId, poolId)
       : config.hostId === id && state.status === 'online'
   const { running, ...withoutState } = vm
-  const candidates = (await capacitiesFor(withoutState, references, incoming, { store, lists })).map(candidate => {
+  const candidates = (await capacitiesFor(withoutState, references, { store, lists })).map(candidate => {
     const poolIds = pools.filter(pool => takes(candidate.id, pool)).map(({ id }) => id)
     const problem = copied.length > 0 && poolIds.length === 0 ? 'has no pool that takes its disks' : null
     const host = hostOf(candidate.id)

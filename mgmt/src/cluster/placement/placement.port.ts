@@ -72,6 +72,14 @@ export interface IncomingVm {
   readonly memoryMiB: number
 }
 
+/**
+ * VMs that are placed one after the other, as in a preview. The cluster is read once for all choices with the same batch,
+ * together with the `incoming` and `downIds` of the first. The caller adds each VM that it has placed.
+ */
+export interface Batch {
+  readonly planned: IncomingVm[]
+}
+
 /** A VM that is about to start on its host. It need not exist yet. */
 export interface StartingVm extends MovingVm {
   readonly isProtected: boolean
@@ -93,6 +101,7 @@ export interface PlacementPort {
     vm: MovingVm,
     to: MoveTo,
     incoming: readonly IncomingVm[],
+    batch?: Batch,
   ): Promise<{
     id: string
     name: string
@@ -104,7 +113,7 @@ export interface PlacementPort {
     needsImages?: boolean
   }>
   /** All other hosts, each with the reason why it is unsuitable, if any. */
-  otherHosts(vm: MovingVm, incoming: readonly IncomingVm[]): Promise<MoveChoices>
+  otherHosts(vm: MovingVm, incoming: readonly IncomingVm[], batch?: Batch): Promise<MoveChoices>
   /**
    * The host to which a powered-off VM must be migrated before it starts, because of an affinity rule. Throws
    * `illegal_state` when it cannot start on any host.

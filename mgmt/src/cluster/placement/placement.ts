@@ -84,7 +84,7 @@ export interface AllHosts {
 /** The same for one host. */
 export interface OwnLists {
   hosts(): Host[]
-  vms(): Vm[]
+  vms(): Vm[] | Promise<Vm[]>
   pools(): Promise<Pool[]>
 }
 

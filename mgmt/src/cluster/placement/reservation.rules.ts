@@ -34,7 +34,10 @@ export function withIncoming(
   const starting = arriving.filter(
     ({ vmId = '', isOn = true }) => isOn && ['off', 'crashed'].includes(powers.get(vmId) ?? 'off'),
   )
-  const charges = starting.map(({ vmId, cpus, memoryMiB }) => chargeOfPlanned(vmId, { cpus, memoryMiB }, vms))
+  const byId = Map.groupBy(vms, ({ id }) => id)
+  const charges = starting.map(({ vmId = '', cpus, memoryMiB }) =>
+    chargeOfPlanned(vmId, { cpus, memoryMiB }, byId.get(vmId) ?? []),
+  )
   return {
     ...charged(host, charges),
     vms: host.vms + arriving.filter(({ vmId = '' }) => !powers.has(vmId)).length,

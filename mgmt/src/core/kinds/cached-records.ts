@@ -10,6 +10,31 @@ export interface CachedRecords<C> extends Pick<KindStore<C>, 'create' | 'update'
   refresh(id: string): Promise<void>
   find(id: string): StoredRecord<C> | undefined
   all(): Iterable<StoredRecord<C>>
+  /** Increases with each change, for those who keep what they have computed from all records. */
+  version(): number
+}
+
+/** Finds records by the ids that they refer to. Its `onKeep` and `onForget` are for `cachedRecords`. */
+export function recordIndex<R extends { id: string }>(keysOf: (record: R) => readonly string[]) {
+  const byKey = new Map<string, Map<string, R>>()
+  const indexed = new Map<string, readonly string[]>()
+  const remove = (id: string, kept: readonly string[]) => {
+    for (const key of indexed.get(id) ?? []) {
+      const records = byKey.get(key)
+      if (!kept.includes(key) && records?.delete(id) && records.size === 0) byKey.delete(key)
+    }
+    indexed.delete(id)
+  }
+  return {
+    of: (key: string): R[] => [...(byKey.get(key)?.values() ?? [])],
+    onKeep(record: R): void {
+      const keys = keysOf(record)
+      remove(record.id, keys)
+      indexed.set(record.id, keys)
+      for (const key of keys) byKey.set(key, (byKey.get(key) ?? new Map()).set(record.id, record))
+    },
+    onForget: ({ id }: R): void => remove(id, []),
+  }
 }
 
 /** `onKeep` and `onForget` let the caller keep an index of the records. */
@@ -20,10 +45,12 @@ export function cachedRecords<C>(
   { onKeep, onForget }: { onKeep?(record: StoredRecord<C>): void; onForget?(record: StoredRecord<C>): void } = {},
 ): CachedRecords<C> {
   const cache = new Map<string, StoredRecord<C>>()
+  let version = 0
   const keep = (record: StoredRecord<C>) => {
     // Concurrent writes may return in another order than they were committed.
     if (isLater(record.revision, cache.get(record.id)?.revision ?? 0)) {
       cache.set(record.id, record)
+      version += 1
       onKeep?.(record)
     }
     return record
@@ -32,6 +59,7 @@ export function cachedRecords<C>(
     const record = cache.get(id)
     if (record === undefined) return
     cache.delete(id)
+    version += 1
     onForget?.(record)
   }
   const reread = async (id: string) => {
@@ -58,6 +86,7 @@ export function cachedRecords<C>(
     refresh: reread,
     find: id => cache.get(id),
     all: () => cache.values(),
+    version: () => version,
     create: async (...record) => keep(await records.create(...record)),
     update: async (...change) => keep(await records.update(...change)),
     async delete(id, ...more) {

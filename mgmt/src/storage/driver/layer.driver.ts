@@ -55,8 +55,8 @@ export interface LayerDriver {
   remove(file: DiskFile): Promise<void>
   /** Deletes the temporary files and links of these volumes that a killed service left behind. */
   removeUnfinished?(volumeIds: ReadonlySet<string>): Promise<void>
-  /** All files of all volumes. */
-  list(): Promise<VolumeLayer[]>
+  /** All files of all volumes. With `from`, it may leave out all but these and their backing files. */
+  list(from?: readonly string[]): Promise<VolumeLayer[]>
 }
 
 /** The snapshot files that are not disks, in pools that store files. */

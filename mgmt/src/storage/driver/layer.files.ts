@@ -33,10 +33,12 @@ export function createLayerFiles(
   const inTurn = inTurns()
   const point = (made: string, target: string) => inTurn(() => files.pointTo(made, target))
 
-  const list = async (): Promise<VolumeLayer[]> => {
+  const list = async (from?: readonly string[]): Promise<VolumeLayer[]> => {
     const layers: VolumeLayer[] = []
-    for (const name of await files.listNames(directory)) {
-      const [volumeId, path] = [OWNER.exec(name)?.[1], join(directory, name)]
+    // The loop also visits the backing files that it adds.
+    const paths = new Set(from ?? (await files.listNames(directory)).map(name => join(directory, name)))
+    for (const path of paths) {
+      const volumeId = path === join(directory, basename(path)) ? OWNER.exec(basename(path))?.[1] : undefined
       if (volumeId === undefined || (await files.linkTarget(path)) !== undefined) continue
       const size = await files.measure(path)
       if (size === undefined) continue
@@ -47,6 +49,7 @@ export function createLayerFiles(
       // Deleted in the meantime.
       if (base === null) continue
       layers.push({ ...qcow2(path), volumeId, base, allocatedBytes: size.allocatedBytes })
+      if (from !== undefined && base !== undefined) paths.add(base.path)
     }
     return layers
   }

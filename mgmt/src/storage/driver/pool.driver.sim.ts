@@ -110,8 +110,8 @@ export function createSimPool(options: SimPoolOptions): SimPool {
     ...pool,
     layers: {
       ...layers,
-      list: async () =>
-        (await layers.list()).map(layer => ({
+      list: async from =>
+        (await layers.list(from)).map(layer => ({
           ...layer,
           allocatedBytes:
             (layer.base ? undefined : counted.get(pool.volumePath(layer.volumeId))) ?? layer.allocatedBytes,

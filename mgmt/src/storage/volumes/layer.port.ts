@@ -47,8 +47,11 @@ export interface LayerPort {
   useAll(files: readonly { volumeId: string; file: DiskFile }[]): Promise<void>
   /** The size that a guest sees in one of its files; undefined if that is missing. */
   sizeOf(volumeId: string, file: DiskFile): Promise<number | undefined>
-  /** All files in the pool of a volume, each with its backing file. */
-  list(volumeId: string): Promise<VolumeLayer[]>
+  /**
+   * All files in the pool of a volume, each with its backing file. Reading thousands takes seconds, so with `from`, it
+   * may leave out all but these files and their backing files.
+   */
+  list(volumeId: string, from?: readonly string[]): Promise<VolumeLayer[]>
   /** Whether its pool can copy the current file of a volume by sharing its blocks, which takes no time and no space. */
   canCopyInstantly(volumeId: string): Promise<boolean>
   /**

@@ -120,7 +120,7 @@ export function createLayerService(context: StorageContext): LayerPort {
       }
     },
 
-    list: async volumeId => await (await open(volumeId)).layers.list(),
+    list: async (volumeId, from) => await (await open(volumeId)).layers.list(from),
     async canCopyInstantly(volumeId) {
       const { record, driver, layers } = await open(volumeId)
       return (await driver.canCopyInstantly?.(await layers.behind(driver.currentFile(record)))) ?? false

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { IncomingVm, MoveChoices, MovingVm } from '../../cluster/placement/placement.port.ts'
+import type { Batch, MoveChoices, MovingVm } from '../../cluster/placement/placement.port.ts'
 import { spreadClones } from './spread.ts'
 
 const CLONE = { name: 'web', hostId: 'a', config: { cpus: 1, memoryMiB: 512 } } as MovingVm
@@ -10,7 +10,8 @@ async function spread(
   free: Record<string, number>,
   { poolId, ...more }: Partial<MoveChoices> & { poolId?: string } = {},
 ) {
-  const otherHosts = async (_: MovingVm, incoming: readonly IncomingVm[]) => {
+  const otherHosts = async (_: MovingVm, _incoming: unknown, batch?: Batch) => {
+    const incoming = batch?.planned ?? []
     const hosts = Object.entries(free).map(([id, most]) => {
       const problem = incoming.filter(({ hostId }) => hostId === id).length < most ? null : `${id} is full.`
       return { id, name: id, problem, liveProblem: null, poolIds: id === 'b' ? ['nas'] : [] }

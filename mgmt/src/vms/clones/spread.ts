@@ -1,4 +1,4 @@
-import type { IncomingVm, MovingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
+import type { Batch, MovingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 
 /** The host of a clone; undefined for that of the source VM. */
@@ -20,11 +20,9 @@ export async function spreadClones(
 ): Promise<CloneTarget[]> {
   const { cpus, memoryMiB } = clone.config
   const targets: CloneTarget[] = [undefined]
+  const batch: Batch = { planned: [] }
   while (targets.length < count) {
-    const incoming = targets.flatMap((host): IncomingVm[] =>
-      host ? [{ hostId: host.id, isOn: start, cpus, memoryMiB }] : [],
-    )
-    const { bound, hosts, copied } = await placement.otherHosts(clone, incoming)
+    const { bound, hosts, copied } = await placement.otherHosts(clone, [], batch)
     if (bound !== null) throw cannotSpread(bound)
     if (copied.length > 0 && poolId === undefined) throw cannotSpread(NEEDS_SHARED_POOL)
     const problems = hosts.map(({ name, problem, poolIds }) => {
@@ -34,6 +32,7 @@ export async function spreadClones(
     const suitable = hosts.filter((_, index) => problems[index] === null)
     if (suitable.length === 0) throw cannotSpread(problems.join(' ') || 'There is no other host.')
     targets.push(...suitable, undefined)
+    batch.planned.push(...suitable.map(({ id }) => ({ hostId: id, isOn: start, cpus, memoryMiB })))
   }
   return targets.slice(0, count)
 }

@@ -1,5 +1,5 @@
 import { arrivalRecord } from '../../cluster/failover/vm-failover.kind.ts'
-import type { IncomingVm, MoveTo } from '../../cluster/placement/placement.port.ts'
+import type { Batch, IncomingVm, MoveTo } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import type { Step } from '../../core/kinds/transaction.ts'
@@ -36,7 +36,7 @@ type Choice = Omit<Wanted, 'failed'> & Pick<MoveTo, 'downIds'>
 /** Gives the VMs of a failed host to other hosts. The caller makes sure that they are not running there. */
 export interface Reassignment {
   /** Throws `illegal_state` with the reason when no host can take it. */
-  targetOf(vm: StoredVm, wanted: Choice, planned: readonly IncomingVm[]): Promise<NamedHost>
+  targetOf(vm: StoredVm, wanted: Choice, batch: Batch): Promise<NamedHost>
   /** One commit with `steps`, on the condition that the VM is unchanged. VMs that start must come in start order. */
   reassign(vm: StoredVm, wanted: Wanted, steps: readonly Step[]): Promise<NamedHost>
 }
@@ -67,19 +67,19 @@ export function createReassignment(context: FailoverContext, firmware: Pick<Firm
     )
   }
 
-  const choose = async (vm: StoredVm, wanted: Choice, planned: readonly IncomingVm[], migration?: Recorded) => {
+  const choose = async (vm: StoredVm, wanted: Choice, migration: Recorded | undefined, batch?: Batch) => {
     if (migration?.phase === 'sending') return await targetOfMigration(vm, migration)
     const { config = vm.config, start, hostId, downIds } = wanted
     // A VM that stays off needs no memory.
     const needs = toMove({ ...vm, config: start ? config : { ...config, memoryMiB: 0 } }, context.snapshotsOf(vm.id))
-    const incoming = [...[...arriving].map(each => each.incoming), ...planned]
-    return await context.placement.otherHost(needs, { hostId, downIds }, incoming)
+    const incoming = [...arriving].map(each => each.incoming)
+    return await context.placement.otherHost(needs, { hostId, downIds }, incoming, batch)
   }
 
   const reassign: Reassignment['reassign'] = async (vm, wanted, steps) => {
     const { failed, start, config } = wanted
     const migration = await migrations.get(vm.id)
-    const { id, name } = await choose(vm, wanted, [], migration)
+    const { id, name } = await choose(vm, wanted, migration)
     const next: Migration = {
       phase: 'defining',
       hostId: id,
@@ -105,7 +105,7 @@ export function createReassignment(context: FailoverContext, firmware: Pick<Firm
   }
 
   return {
-    targetOf: async (vm, wanted, planned) => await choose(vm, wanted, planned, await migrations.get(vm.id)),
+    targetOf: async (vm, wanted, batch) => await choose(vm, wanted, await migrations.get(vm.id), batch),
     reassign: (...all) => inTurn(() => reassign(...all)),
   }
 }

@@ -1,8 +1,9 @@
 import { powerRecord } from '../../cluster/failover/vm-failover.kind.ts'
-import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
+import type { Batch } from '../../cluster/placement/placement.port.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
+import { inSlices } from '../../core/lib/in-slices.ts'
 import type { Loss } from '../../core/loss/loss.schema.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
@@ -92,7 +93,7 @@ export function createVmRecovery(
     ]
   }
 
-  const planOne = async (vm: StoredVm, failed: NamedHost, options: Options, planned: IncomingVm[]): Promise<Plan> => {
+  const planOne = async (vm: StoredVm, failed: NamedHost, options: Options, batch: Batch): Promise<Plan> => {
     const { id, name } = vm
     const template = vm.config.template === true
     const stored = await states.get(id)
@@ -117,8 +118,8 @@ export function createVmRecovery(
     if (mayBeRunning && !options.isRemoved && (await context.placement.awaitingFailover(failed.id)).includes(id))
       return plan(null, 'It is protected: high availability restarts it automatically.')
     try {
-      const target = await reassignment.targetOf(vm, wanted, planned)
-      planned.push(incomingOf(vm, target.id, wanted.start))
+      const target = await reassignment.targetOf(vm, wanted, batch)
+      batch.planned.push(incomingOf(vm, target.id, wanted.start))
       return plan(target, null)
     } catch (error) {
       if (isRefusal(error)) return plan(null, error.message)
@@ -126,8 +127,8 @@ export function createVmRecovery(
     }
   }
   const planAll = async (vms: readonly StoredVm[], failed: NamedHost, options: Options) => {
-    const [plans, planned]: [Plan[], IncomingVm[]] = [[], []]
-    for (const vm of vms) plans.push(await planOne(vm, failed, options, planned))
+    const [plans, batch]: [Plan[], Batch] = [[], { planned: [] }]
+    for await (const vm of inSlices(vms, 1)) plans.push(await planOne(vm, failed, options, batch))
     return plans
   }
 

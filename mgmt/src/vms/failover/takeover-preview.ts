@@ -1,6 +1,6 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
-import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
+import type { Batch } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { inSlices } from '../../core/lib/in-slices.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, volumeIdsOf } from './failover.context.ts'
 import type { PreviewedVm, TakeOverPreviewPort } from './failover.port.ts'
@@ -31,9 +31,10 @@ export const takeOverPreview =
     firmware: Pick<FirmwareStates, 'isMissing'>,
   ): TakeOverPreviewPort['previewTakeOver'] =>
   async (vmIds, downIds) => {
-    const planned: IncomingVm[] = []
+    const batch: Batch = { planned: [] }
     const results: PreviewedVm[] = []
-    for (const vm of vmIds.flatMap(id => context.records.find(id) ?? [])) {
+    const vms = vmIds.flatMap(id => context.records.find(id) ?? [])
+    for await (const vm of inSlices(vms, 1)) {
       const { id, name } = vm
       const lack = downIds && (await whyIncomplete(context, firmware, vm, downIds))
       if (lack !== undefined) {
@@ -41,16 +42,14 @@ export const takeOverPreview =
         continue
       }
       try {
-        const target = await reassignment.targetOf(vm, { start: true, downIds }, planned)
-        planned.push(incomingOf(vm, target.id, true))
+        const target = await reassignment.targetOf(vm, { start: true, downIds }, batch)
+        batch.planned.push(incomingOf(vm, target.id, true))
         results.push({ id, name, targetId: target.id, reason: null })
       } catch (error) {
         if (!(error instanceof ApiError) || error.code !== 'illegal_state') throw error
         const why = error.message.replace(`"${name}" cannot be migrated: `, 'No host can take it: ')
         results.push({ id, name, targetId: null, reason: why })
       }
-      // Each choice looks at all VMs of the cluster, and must not hold up other requests.
-      await nextTurn()
     }
     return results
   }

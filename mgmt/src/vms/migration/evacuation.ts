@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
+import type { Batch as Placements } from '../../cluster/placement/placement.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
@@ -42,7 +42,7 @@ export function createEvacuation(
   {
     migrate,
     optionsOf,
-  }: Pick<Source, 'migrate'> & { optionsOf(vm: StoredVm, planned?: readonly IncomingVm[]): Promise<VmMoveOptions> },
+  }: Pick<Source, 'migrate'> & { optionsOf(vm: StoredVm, batch?: Placements): Promise<VmMoveOptions> },
 ): Evacuation {
   const { core, records, powerOf } = context
   const vmsOn = (hostId: string) =>
@@ -156,8 +156,8 @@ export function createEvacuation(
     async preview(hostId, { vmIds, copyDisks = false } = {}) {
       const isAffected = (vm: StoredVm) =>
         vmIds?.includes(vm.id) ?? !['off', 'crashed', 'unknown'].includes(powerOf(vm))
-      const judge = async (vm: StoredVm, planned: readonly IncomingVm[]) => {
-        const options = await optionsOf(vm, planned)
+      const judge = async (vm: StoredVm, batch: Placements) => {
+        const options = await optionsOf(vm, batch)
         const isInterrupted = vmIds === undefined && powerOf(vm) !== 'running'
         return isInterrupted ? { ...options, liveProblem: `It is ${powerOf(vm).replace('-', ' ')}.` } : options
       }

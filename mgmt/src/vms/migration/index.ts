@@ -1,5 +1,5 @@
 import type { StreamPort } from '../../cluster/cluster.port.ts'
-import type { IncomingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
+import type { Batch, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
@@ -16,6 +16,7 @@ import { createEvacuation, type Evacuation } from './evacuation.ts'
 import type { VmMovePort } from './migration.port.ts'
 import { isInProgress, toMove } from './migration.rules.ts'
 import { moveOptions } from './options.ts'
+import { readingPoolsOnce } from './pool-readings.ts'
 import { createMigrationQueue } from './queue/queue.ts'
 import { createRecovery, type Recovery } from './recovery.ts'
 import { createReturns } from './return/return.ts'
@@ -69,18 +70,22 @@ export function createMigrationService(
     live: liveSource,
   })
   const obstacles = createObstacles(context, parts)
-  const optionsOf = async (vm: StoredVm, planned: readonly IncomingVm[] = [], snapshots = snapshotsOf(vm.id)) =>
-    await moveOptions(context, vm, {
+  const optionsOf = async (vm: StoredVm, batch?: Batch, snapshots = snapshotsOf(vm.id)) => {
+    const pools = readingPoolsOnce(context.tools.storage, batch)
+    return await moveOptions(context, vm, {
       placement,
       snapshots,
-      inFlight: [...inFlight(), ...planned],
-      obstacles: await obstacles.ofMigration(vm, snapshots),
+      inFlight: inFlight(),
+      batch,
+      pools,
+      obstacles: await obstacles.ofMigration(vm, snapshots, pools),
     })
+  }
   /** An evacuation waits for the task of a VM, so what that has begun is no obstacle. */
-  const optionsAfterTask = (vm: StoredVm, planned?: readonly IncomingVm[]) => {
-    if (context.core.tasks.holder(vm.id) === undefined) return optionsOf(vm, planned)
+  const optionsAfterTask = (vm: StoredVm, batch?: Batch) => {
+    if (context.core.tasks.holder(vm.id) === undefined) return optionsOf(vm, batch)
     const complete = snapshotsOf(vm.id).filter(snapshot => !isInProgress(snapshot))
-    return optionsOf({ ...vm, config: { ...vm.config, disks: remainingDisks(vm.config) } }, planned, complete)
+    return optionsOf({ ...vm, config: { ...vm.config, disks: remainingDisks(vm.config) } }, batch, complete)
   }
   return {
     ...createEvacuation(context, { migrate, optionsOf: optionsAfterTask }),

@@ -1,11 +1,19 @@
-import type { IncomingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
+import type { Batch, IncomingVm, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import type { Obstacle } from '../../core/api/obstacle.schema.ts'
+import type { StoragePort } from '../../storage/storage.port.ts'
 import { chainIn } from '../snapshots/snapshot.context.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { whySnapshotsStay } from './disks/local-disks.ts'
-import { runningCpuOf, snapshotFilesOf, toMove, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
+import {
+  runningCpuOf,
+  snapshotFilesOf,
+  toMove,
+  volumesOf,
+  whyNotMigratable,
+  whyNotWhileRunning,
+} from './migration.rules.ts'
 import type { VmMoveOptions } from './migration.schema.ts'
 
 type Context = Pick<VmContext, 'records' | 'observer' | 'tools' | 'powerOf'>
@@ -20,6 +28,8 @@ export async function moveOptions(
     placement: Pick<PlacementPort, 'otherHosts'>
     snapshots: readonly StoredSnapshot[]
     inFlight: readonly IncomingVm[]
+    batch?: Batch | undefined
+    pools: Pick<StoragePort, 'layers'>
     obstacles: Obstacle[]
   },
 ): Promise<VmMoveOptions> {
@@ -29,16 +39,18 @@ export async function moveOptions(
   const { bound, bestId, copied, ...choices } = await parts.placement.otherHosts(
     { ...toMove(vm, snapshots), running },
     parts.inFlight,
+    parts.batch,
   )
   const own =
-    whyNotMigratable(vm, snapshots, records.all()) ?? (await whySnapshotsStay(tools.storage, snapshots, copied))
+    whyNotMigratable(vm, snapshots, volumesOf(vm, snapshots).flatMap(records.usersOf)) ??
+    (await whySnapshotsStay(parts.pools, snapshots, copied))
   const whyOnlyOff = observed && whyNotWhileRunning(observed)
   const copies = copied.map(async volumeId => {
     const { storage } = tools
-    const [{ name, path }, layers] = [await storage.volumeForVm(volumeId), await storage.layers.list(volumeId)]
-    const needed = new Set(
-      [{ path }, ...snapshotFilesOf(snapshots, volumeId)].flatMap(top => chainIn(layers, top.path)),
-    )
+    const { name, path } = await storage.volumeForVm(volumeId)
+    const tops = [path, ...snapshotFilesOf(snapshots, volumeId).map(file => file.path)]
+    const layers = await storage.layers.list(volumeId, tops)
+    const needed = new Set(tops.flatMap(top => chainIn(layers, top)))
     const usedBytes = layers.reduce((sum, each) => sum + (needed.has(each.path) ? each.allocatedBytes : 0), 0)
     return { volumeId, name, sizeBytes: (await storage.layers.space(volumeId)).sizeBytes, usedBytes }
   })

@@ -41,7 +41,7 @@ test('VMs that move take room from those after them', async () => {
   const seen: number[] = []
   await previewOfAll(
     vms,
-    async (_vm, planned) => {
+    async (_vm, { planned }) => {
       seen.push(planned.filter(({ hostId }) => hostId === 'id-bravo').length)
       return options
     },

@@ -1,4 +1,5 @@
-import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
+import type { Batch } from '../../cluster/placement/placement.port.ts'
+import { inSlices } from '../../core/lib/in-slices.ts'
 import { obstaclesTo } from '../obstacles/target.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { EvacuationPreview } from './migration.port.ts'
@@ -71,18 +72,18 @@ export function previewOf(
 /** The same for several, each of which takes memory and space on its new host. */
 export async function previewOfAll(
   vms: readonly StoredVm[],
-  optionsOf: (vm: StoredVm, planned: readonly IncomingVm[]) => Promise<VmMoveOptions>,
+  optionsOf: (vm: StoredVm, batch: Batch) => Promise<VmMoveOptions>,
   { copyDisks }: { copyDisks: boolean },
 ): Promise<EvacuationPreview[]> {
-  const planned: IncomingVm[] = []
+  const batch: Batch = { planned: [] }
   const filled = new Map<string, number>()
   const all: EvacuationPreview[] = []
-  for (const vm of vms) {
-    const options = await optionsOf(vm, planned)
+  for await (const vm of inSlices(vms, 1)) {
+    const options = await optionsOf(vm, batch)
     const { preview, target } = previewOf(vm, options, copyDisks ? filled : undefined)
     const obstacles = obstaclesTo(target?.host, options)
     const { cpus, memoryMiB } = vm.config
-    if (target !== undefined) planned.push({ vmId: vm.id, hostId: target.host.id, cpus, memoryMiB })
+    if (target !== undefined) batch.planned.push({ vmId: vm.id, hostId: target.host.id, cpus, memoryMiB })
     if (target?.pool !== undefined)
       filled.set(target.pool.id, (filled.get(target.pool.id) ?? 0) + (preview.localDiskBytes ?? 0))
     all.push({ ...preview, ...(obstacles.length > 0 && { obstacles }) })

@@ -1,6 +1,8 @@
 import type { PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import { blocker, type Obstacle } from '../../core/api/obstacle.schema.ts'
+import { inSlices } from '../../core/lib/in-slices.ts'
+import type { StoragePort } from '../../storage/storage.port.ts'
 import { RESTORING } from '../context/vm.locks.ts'
 import type { DiskMoves } from '../migration/disks/disk-moves.ts'
 import { whySnapshotsStay } from '../migration/disks/local-disks.ts'
@@ -15,7 +17,11 @@ import { type Verdict, verdictOf } from './verdict.rules.ts'
 
 /** What stands in the way of migrating a VM, of its failover, and of moving its disks. */
 export interface Obstacles {
-  ofMigration(vm: StoredVm, snapshots: readonly StoredSnapshot[]): Promise<Obstacle[]>
+  ofMigration(
+    vm: StoredVm,
+    snapshots: readonly StoredSnapshot[],
+    pools: Pick<StoragePort, 'layers'>,
+  ): Promise<Obstacle[]>
   /** Reads only the store, so it is quick, and works while storage does not respond. */
   verdictOn(vm: StoredVm): Promise<Verdict>
   /** Throws `not_found`. */
@@ -39,7 +45,7 @@ export function createObstacles(
   const { core, records, observer, powerOf } = context
   const { storage } = context.tools
 
-  const ofMigration: Obstacles['ofMigration'] = async (vm, snapshots) => {
+  const ofMigration: Obstacles['ofMigration'] = async (vm, snapshots, pools) => {
     const power = powerOf(vm)
     const local = await parts.placement.localResources(toMove(vm, snapshots))
     const volumeIds = local.flatMap(({ kind, id }) => (kind === 'volumes' ? id : []))
@@ -49,9 +55,9 @@ export function createObstacles(
       vm,
       power,
       snapshots,
-      vms: snapshots.length > 0 ? [...records.all()] : [],
+      vms: volumesOf(vm, snapshots).flatMap(records.usersOf),
       local,
-      hasLinkedClones: (await whySnapshotsStay(storage, snapshots, volumeIds)) !== undefined,
+      hasLinkedClones: (await whySnapshotsStay(pools, snapshots, volumeIds)) !== undefined,
       whyNotLive: why && `${why.charAt(0).toUpperCase()}${why.slice(1)}.`,
     })
   }
@@ -87,15 +93,14 @@ export function createObstacles(
     async ofFailover(hostId) {
       if (parts.hostName(hostId) === '') throw notFound('host', hostId)
       const vms: HostFailoverPreview['vms'] = []
-      for (const vm of [...records.complete()]) {
-        if (vm.hostId !== hostId || ['off', 'crashed'].includes(powerOf(vm))) continue
+      const on = [...records.complete()].filter(vm => vm.hostId === hostId && !['off', 'crashed'].includes(powerOf(vm)))
+      for await (const vm of inSlices(on, 20))
         vms.push({ id: vm.id, name: vm.name, obstacles: (await verdictOn(vm)).obstacles })
-      }
       return { vms }
     },
 
     async ofVolumeMove(volumeId, poolId) {
-      const layers = await storage.layers.list(volumeId)
+      const layers = (await storage.layers.list(volumeId)).filter(layer => layer.volumeId === volumeId)
       const holding = [...records.all()].flatMap(({ id }) => {
         const snapshots = snapshotsWith(parts.snapshots.ofVm(id), [volumeId])
         return snapshots.length > 0 ? [obstacleOf('disk_snapshots', id, snapshots)] : []

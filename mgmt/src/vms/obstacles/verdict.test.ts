@@ -18,3 +18,15 @@ test.each([
   const { vms } = await t.service.migration.obstacles.ofFailover(t.core.hostId)
   expect(vms[0]?.obstacles.map(({ code }) => code)).toEqual(reason === null ? [] : ['cannot_start'])
 })
+
+test('the preview of a move counts the space of its volume alone', async () => {
+  await using t = await testVmBackups()
+  const [disk] = t.configOf(await t.make()).disks
+  const { volumeId = '' } = disk ?? {}
+  const usedBytes = async () =>
+    (await t.service.migration.obstacles.ofVolumeMove(volumeId, t.storage.describeVolume(volumeId)?.poolId ?? ''))
+      .usedBytes
+  const alone = await usedBytes()
+  await t.make({ name: 'neighbour' })
+  expect([alone > 0, await usedBytes()]).toEqual([true, alone])
+})

@@ -16,7 +16,8 @@ export async function currentSnapshot({ snapshots, storage }: SnapshotContext, v
   const frozen = new Map(snapshots.ofVm(vm.id).flatMap(({ id, config }) => config.disks.map(d => [d.file.path, id])))
   if (frozen.size === 0) return null
   for (const { volumeId } of remainingDisks(vm.config)) {
-    const [current, ...below] = chainIn(await storage.layers.list(volumeId), (await storage.volumeForVm(volumeId)).path)
+    const { path } = await storage.volumeForVm(volumeId)
+    const [current, ...below] = chainIn(await storage.layers.list(volumeId, [path]), path)
     const nearest = below.find(path => frozen.has(path))
     if (current !== undefined && nearest !== undefined) return frozen.get(nearest) ?? null
   }

@@ -1,0 +1,22 @@
+import type { Batch } from '../../cluster/placement/placement.port.ts'
+import type { StoragePort } from '../../storage/storage.port.ts'
+import { builtOn } from '../../storage/volumes/layer.rules.ts'
+
+type Layers = StoragePort['layers']
+
+const readings = new WeakMap<Batch, Map<string | undefined, ReturnType<Layers['list']>>>()
+
+/** For previews. Linked clones are found by reading all files of a pool, which this does once for each batch. */
+export function readingPoolsOnce(
+  storage: Pick<StoragePort, 'layers' | 'bin' | 'describeVolume'>,
+  batch: Batch = { planned: [] },
+): Pick<StoragePort, 'layers'> {
+  const pools = readings.get(batch) ?? new Map()
+  readings.set(batch, pools)
+  const clonesOf: Layers['clonesOf'] = async volumeId => {
+    const poolId = storage.describeVolume(volumeId)?.poolId
+    if (!pools.has(poolId)) pools.set(poolId, storage.layers.list(volumeId))
+    return builtOn(await pools.get(poolId), volumeId).filter(id => !storage.bin.holds(id))
+  }
+  return { layers: { ...storage.layers, clonesOf } }
+}
