@@ -4,12 +4,10 @@ import { listedFor } from '../../core/api/access.ts'
 import { DryRunQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
-import { paginate } from '../../core/api/page.ts'
 import { isDryRun } from '../../core/http/dry-run.ts'
 import { nearTarget } from '../targets/target.routes.ts'
 import type { TargetService } from '../targets/target.service.ts'
 import {
-  type Backup,
   BackupCoverageList,
   BackupCoverageQuery,
   BackupDetails,
@@ -23,7 +21,6 @@ import { VmRestore, VmRestorePreview } from './restore.schema.ts'
 
 export const BACKUP_PATH = '/backup-targets/:id/backups/:backupId'
 export const refOf = ({ id, backupId }: { id: string; backupId: string }) => ({ targetId: id, backupId })
-const byTime = ({ time, backupTargetId, id }: Backup) => `${time} ${backupTargetId} ${id}`
 
 export function backupRoutes(backups: BackupService, targets: TargetService): Routes {
   const reads = { permission: 'backups:read', servedBy: 'compute' } as const
@@ -45,11 +42,7 @@ export function backupRoutes(backups: BackupService, targets: TargetService): Ro
       sites: 'open',
       members: 'any',
       shows: 'backups',
-      run: async ({ query, request }) => {
-        const found = await backups.list(query)
-        const listed = found.backups.filter(listedFor(request))
-        return { ...paginate(listed, query, byTime, 'descending'), problems: found.problems }
-      },
+      run: ({ query, request }) => backups.list(query, listedFor(request)),
     })
 
     route('GET /backups/coverage', {
@@ -59,10 +52,7 @@ export function backupRoutes(backups: BackupService, targets: TargetService): Ro
       response: BackupCoverageList,
       ...reads,
       sites: 'open',
-      run: async ({ query }) => {
-        const { rows, problems } = await backups.coverage(query)
-        return { ...paginate(rows, query, ({ id }) => id), problems }
-      },
+      run: ({ query }) => backups.coverage(query),
     })
 
     route(`GET ${BACKUP_PATH}`, {

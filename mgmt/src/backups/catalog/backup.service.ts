@@ -1,4 +1,5 @@
 import { invalidField } from '../../core/api/invalid-field.ts'
+import { type PageQuery, paginate } from '../../core/api/page.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { checkLoss } from '../../core/loss/check-loss.ts'
 import type { BackupRef, VmBackupRequest } from '../../vms/backup/backup.port.ts'
@@ -18,6 +19,8 @@ import type { VmRestore } from './restore.schema.ts'
 const DESCRIBE_MS = 120_000
 
 type Filter = Partial<Record<'vmId' | 'backupTargetId' | 'backupJobId', string | undefined>>
+
+const byTime = ({ time, backupTargetId, id }: Backup) => `${time} ${backupTargetId} ${id}`
 
 export type BackupService = ReturnType<typeof createBackupService>
 
@@ -102,21 +105,44 @@ export function createBackupService(context: BackupContext, targets: TargetServi
       return task
     },
 
-    /** With a target, it fails when that cannot be read. */
-    async list({ vmId, backupTargetId, backupJobId }: Filter) {
+    /** With a target, it fails when that cannot be read. Only the VMs on the page are judged: that takes longest. */
+    async list(
+      { vmId, backupTargetId, backupJobId, ...page }: Filter & PageQuery,
+      isListed: (backup: Backup) => boolean,
+    ) {
       const { backups, problems } =
         backupTargetId === undefined
           ? await catalog.all()
-          : { backups: await catalog.of(await targets.require(backupTargetId)), problems: [] }
-      const selected = backups.filter(each => vmId === undefined || each.vmId === vmId)
-      const ofVm = (await withExpiry(context, selected)).map(await addingBootTests())
-      return { backups: ofVm.filter(each => backupJobId === undefined || each.backupJobId === backupJobId), problems }
+          : { backups: await catalog.listed(await targets.require(backupTargetId)), problems: [] }
+      const selected = backups.filter(
+        each =>
+          (vmId === undefined || each.vmId === vmId) &&
+          (backupJobId === undefined || each.backupJobId === backupJobId) &&
+          isListed(each),
+      )
+      const { items, ...rest } = paginate(selected, page, byTime, 'descending')
+      const related = await catalog.ofVms(
+        backups,
+        items.map(each => each.vmId),
+      )
+      const judged = new Map((await withExpiry(context, related)).map(each => [byTime(each), each]))
+      const shown = items.flatMap(each => judged.get(byTime(each)) ?? [])
+      return { ...rest, items: shown.map(await addingBootTests()), problems }
     },
 
-    async coverage({ vmId, timeZone }: Pick<Filter, 'vmId'> & { timeZone: string }) {
-      const { backups, problems } = await catalog.all()
-      const rows = coverageOf(backups, await store.jobs.list(), await store.inventory(), { now: Date.now(), timeZone })
-      return { rows: rows.filter(({ id }) => vmId === undefined || id === vmId), problems }
+    async coverage({ vmId, timeZone, ...page }: Pick<Filter, 'vmId'> & PageQuery & { timeZone: string }) {
+      const [{ backups, problems }, inventory] = [await catalog.all(), await store.inventory()]
+      const all = new Set([...inventory.vms.map(({ id }) => id), ...backups.map(each => each.vmId)])
+      const { items: ids, ...rest } = paginate(
+        [...all].filter(id => (vmId ?? id) === id),
+        page,
+        id => id,
+      )
+      const onPage = new Set(ids)
+      const shown = { ...inventory, vms: inventory.vms.filter(({ id }) => onPage.has(id)) }
+      const [judged, jobs] = [await catalog.ofVms(backups, ids), await store.jobs.list()]
+      const rows = coverageOf(judged, jobs, shown, { now: Date.now(), timeZone })
+      return { ...rest, items: rows.sort((a, b) => (a.id < b.id ? -1 : 1)), problems }
     },
 
     async describe(ref: BackupRef) {

@@ -1,12 +1,14 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
 import { newId } from '../../core/lib/id.ts'
+import { mapInSlices } from '../../core/lib/in-slices.ts'
 import { inTurnsByKey } from '../../core/lib/in-turn.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { StoredTarget } from '../backup.kind.ts'
 import type { StoredBackup } from '../engine/engine.driver.ts'
+import { holdsIn } from '../holds/hold.rules.ts'
 import { within } from '../waiting.ts'
 import { type Backup, BackupList } from './backup.schema.ts'
 import { backupsOf } from './coverage.rules.ts'
@@ -54,7 +56,9 @@ export function createCatalog(context: BackupContext) {
     if (hostId !== undefined) return await fromPeer(hostId, id)
     const repository = await repositories.open(config)
     const compare = await ledger.beforeListing(target)
-    const backups = backupsOf(id, await within(LIST_MS, closing, operation => engine.list(repository, operation)))
+    const stored = await within(LIST_MS, closing, operation => engine.list(repository, operation))
+    const holdOf = holdsIn(stored)
+    const backups = (await mapInSlices(stored, 500, each => backupsOf(id, [each], holdOf))).flat()
     await compare(await withLineage(context, backups))
     return backups
   }
@@ -76,8 +80,9 @@ export function createCatalog(context: BackupContext) {
     }
   }
 
-  const of = async (target: StoredTarget) =>
-    await ledger.withConditions(target.id, await withLineage(context, await listed(target)))
+  const judged = async (targetId: string, backups: readonly Backup[]) =>
+    await ledger.withConditions(targetId, await withLineage(context, backups))
+  const of = async (target: StoredTarget) => await judged(target.id, await listed(target))
 
   const announce = async (id: string, added: StoredBackup | undefined) => {
     for (const backup of backupsOf(id, added ? [added] : [])) await ledger.noteAdded(id, backup)
@@ -98,6 +103,17 @@ export function createCatalog(context: BackupContext) {
 
   return {
     of,
+    /** Without lineage and condition, which `ofVms` adds to those that are shown. */
+    listed,
+    /** The backups of some VMs, each of which is judged with all others of its VM and target. */
+    async ofVms(backups: readonly Backup[], vmIds: readonly string[]): Promise<Backup[]> {
+      const wanted = new Set(vmIds)
+      const byTarget = Map.groupBy(
+        backups.filter(({ vmId }) => wanted.has(vmId)),
+        ({ backupTargetId }) => backupTargetId,
+      )
+      return (await Promise.all([...byTarget].map(([id, some]) => judged(id, some)))).flat()
+    },
     /** For a request that must not wait for a target that hangs. */
     soon: (target: StoredTarget) => withDeadline(of(target), WAIT_MS, () => new ApiError('unavailable', STILL_LISTED)),
     forget: (targetId: string) => void listings.delete(targetId),
@@ -109,11 +125,11 @@ export function createCatalog(context: BackupContext) {
     /** Tells all hosts that backups were added or deleted. Naming the one that was added saves reading the list again. */
     changed: ({ id }: StoredTarget, added?: StoredBackup): Promise<void> => inTurn(id, () => announce(id, added)),
 
-    /** The backups of all targets that respond. */
+    /** What `listed` returns for all targets that respond. */
     async all(): Promise<{ backups: Backup[]; problems: string[] }> {
       const ofOne = async (target: StoredTarget) => {
         const without = (reason: string) => ({ backups: [], problems: [`${target.name}: ${reason}`] })
-        const reading = of(target).then(
+        const reading = listed(target).then(
           backups => ({ backups, problems: [] }),
           error => without(messageOf(context, error)),
         )

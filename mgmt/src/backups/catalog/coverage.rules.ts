@@ -9,9 +9,8 @@ const SHOWN_MS = 31 * 86_400_000
 
 const sum = (numbers: number[]) => numbers.reduce((total, each) => total + each, 0)
 
-/** The backups of VMs among the snapshots of a repository. */
-export function backupsOf(backupTargetId: string, stored: readonly StoredBackup[]): Backup[] {
-  const holdOf = holdsIn(stored)
+/** The backups of VMs among the snapshots of a repository. For a part of them, `holdOf` is that of all. */
+export function backupsOf(backupTargetId: string, stored: readonly StoredBackup[], holdOf = holdsIn(stored)): Backup[] {
   return stored.flatMap(
     ({ id, subject, time, labels, disks, addedBytes }) =>
       Backup.safeParse({

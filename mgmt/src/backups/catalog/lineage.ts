@@ -1,3 +1,4 @@
+import { inSlices, mapInSlices } from '../../core/lib/in-slices.ts'
 import type { BackupContext } from '../backup.context.ts'
 import type { Backup, BackupInstallation } from './backup.schema.ts'
 import { type Here, lineageIn } from './lineage.rules.ts'
@@ -20,7 +21,10 @@ export const hereFor = async ({ store }: Context, installationId: string, vmId: 
 export async function withLineage(context: Context, backups: readonly Backup[]): Promise<Backup[]> {
   const { id } = await thisInstallation(context)
   const rules = new Map<string, ReturnType<typeof lineageIn>>()
-  for (const [vmId, ofVm] of Map.groupBy(backups, each => each.vmId))
+  for await (const [vmId, ofVm] of inSlices(
+    Map.groupBy(backups, each => each.vmId),
+    100,
+  ))
     rules.set(vmId, lineageIn(ofVm, await hereFor(context, id, vmId)))
-  return backups.map(backup => ({ ...backup, lineage: rules.get(backup.vmId)?.(backup) }))
+  return await mapInSlices(backups, 2_000, backup => ({ ...backup, lineage: rules.get(backup.vmId)?.(backup) }))
 }

@@ -9,6 +9,7 @@ import { isTracked } from './source.rules.ts'
 
 const CAPACITY_BYTES = 16 * 1024 ** 4
 const STEPS = 4
+const AT_ONCE = 100
 
 interface SimBackup {
   backup: StoredBackup
@@ -49,16 +50,23 @@ export function createSimBackupEngine({ root, stepMs = 0 }: { root: string; step
     const key = hash('sha256', passphrase)
     await write(repository, 'key', [...keys.filter(each => each !== key), ...(isValid ? [key] : [])].join('\n'))
   }
+  const read = async (repository: Repository, name: string): Promise<SimBackup | undefined> => {
+    const text = await readText(pathOf(repository, name))
+    return text === undefined ? undefined : JSON.parse(text)
+  }
+  const readBackup = async (repository: Repository, id: string) =>
+    /^[0-9a-f]{64}$/.test(id) ? await read(repository, `${id}.json`) : undefined
   const all = async (repository: Repository): Promise<SimBackup[]> => {
     await open(repository)
     const names = (await listNames(pathOf(repository))).filter(name => name.endsWith('.json'))
-    const texts = await Promise.all(names.map(name => readText(pathOf(repository, name))))
-    return texts
-      .flatMap(text => (text === undefined ? [] : [JSON.parse(text) as SimBackup]))
-      .sort((a, b) => a.backup.time.localeCompare(b.backup.time))
+    const found: (SimBackup | undefined)[] = []
+    while (names.length > 0)
+      found.push(...(await Promise.all(names.splice(0, AT_ONCE).map(name => read(repository, name)))))
+    return found.flatMap(each => each ?? []).sort((a, b) => a.backup.time.localeCompare(b.backup.time))
   }
   const find = async (repository: Repository, id: string) => {
-    const found = (await all(repository)).find(({ backup }) => backup.id === id)
+    await open(repository)
+    const found = await readBackup(repository, id)
     if (found === undefined) throw failure('no_backup')
     return found
   }
@@ -99,7 +107,7 @@ export function createSimBackupEngine({ root, stepMs = 0 }: { root: string; step
     list: async repository => (await all(repository)).map(({ backup }) => backup),
     async backup(repository, request, operation) {
       const { subject, time, labels, disks, files } = request
-      const hasParent = (await all(repository)).some(({ backup }) => backup.id === request.parentId)
+      const hasParent = (await readBackup(repository, request.parentId ?? '')) !== undefined
       const incremental = hasParent && !request.audit && disks.every(isTracked)
       const readBytes = Math.round(disks.reduce((sum, disk) => sum + disk.sizeBytes, 0) * (incremental ? 0.01 : 0.3))
       await work(repository, operation, readBytes)

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Core } from '../../core/api/ports.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { joinWrites, transact } from '../../core/kinds/transaction.ts'
+import { inSlices, mapInSlices } from '../../core/lib/in-slices.ts'
 import type { Ports } from '../../feature.ts'
 import type { StoredTarget } from '../backup.kind.ts'
 import type { BackupStore } from '../backup.store.ts'
@@ -27,8 +28,10 @@ export function createLedger(core: Core, store: BackupStore, ports: Pick<Ports, 
     const drive = status.drive ?? undefined
     const pages = async () =>
       (await records.listReadable(`${targetId}-`)).map(({ value }) => value).filter(page => page.drive === drive)
-    const entries = async () =>
-      (await pages()).flatMap(({ vmId, vmName, backups }) => backups.map(entry => ({ ...entry, vmId, vmName })))
+    const entries = async (isWanted = (_entry: LedgerEntry) => true) =>
+      (await pages()).flatMap(({ vmId, vmName, backups }) =>
+        backups.filter(isWanted).map(entry => ({ ...entry, vmId, vmName })),
+      )
 
     const changePage = (header: PageHeader, change: Change) => {
       const id = [targetId, drive, header.vmId].filter(Boolean).join('-')
@@ -53,7 +56,7 @@ export function createLedger(core: Core, store: BackupStore, ports: Pick<Ports, 
       const affected = new Map([...(andOthers ? before.values() : []), ...vms].map(vm => [vm.vmId, vm]))
       let hasChanged = false
       const hostIds = new Map((await store.vms.list()).map(({ id, hostId }) => [id, hostId]))
-      for (const { vmId, vmName } of affected.values()) {
+      for await (const { vmId, vmName } of inSlices(affected.values(), 100)) {
         const { backups: current = [], hostId } = before.get(vmId) ?? {}
         const header = { vmId, vmName, hostId: hostIds.get(vmId) ?? hostId }
         if (header.hostId === hostId && isDeepStrictEqual(asStored(changeEntries(current, header)), current)) continue
@@ -62,7 +65,7 @@ export function createLedger(core: Core, store: BackupStore, ports: Pick<Ports, 
       }
       if (hasChanged) core.events.resource('backups', targetId, 'updated')
       // Also without a change, in case the service was stopped at this point before.
-      const gone = (await entries()).filter(({ isMissing }) => isMissing)
+      const gone = await entries(({ isMissing }) => isMissing === true)
       const missing = gone.length > 0 ? namesOf(gone) : null
       const current = await store.statusOf(targetId)
       if (current.drive === status.drive && missing !== (current.missing ?? null))
@@ -151,9 +154,10 @@ export function createLedger(core: Core, store: BackupStore, ports: Pick<Ports, 
 
     async withConditions(targetId: string, backups: readonly Backup[]): Promise<Backup[]> {
       const ledger = await open(targetId)
-      const entries = new Map((await ledger.entries()).map(entry => [entry.id, entry]))
+      const ids = new Set(backups.map(({ id }) => id))
+      const entries = new Map((await ledger.entries(({ id }) => ids.has(id))).map(entry => [entry.id, entry]))
       const readSince = allReadSince(ledger.status.partsReadAt)
-      return backups.map(backup => {
+      return await mapInSlices(backups, 2_000, backup => {
         const entry = entries.get(backup.id)
         return { ...backup, hold: backup.hold ?? entry?.hold, ...conditionOf(entry, readSince) }
       })

@@ -16,7 +16,7 @@ export function decodePageToken(token: string): string {
   return key
 }
 
-interface PageQuery {
+export interface PageQuery {
   limit: number
   pageToken?: string | undefined
   exactName?: string | undefined
