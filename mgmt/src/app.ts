@@ -97,7 +97,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
     'file-restores': deps.features.backups.service.fileRestores.get,
   }
   const withoutHost = Object.assign({}, ...features.map(feature => feature.withoutHost))
-  const own = { hosts: hosts.list, vms: vms.list, pools: storage.pools.list }
+  const own = { hosts: hosts.list, vms: vms.views, pools: storage.pools.list }
   peers.forward(app, { holdings, withoutHost, own })
   peers.serve({ ready: () => app.ready(), routing: (request, response) => app.routing(request, response), upgrades })
   deps.access.checks.afterForwarding(app)

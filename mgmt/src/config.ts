@@ -53,6 +53,8 @@ export const Config = z.strictObject({
       rebootMs: z.number().int().min(0).default(20_000),
       /** Pools and hypervisors take no time. */
       instant: z.boolean().default(false),
+      /** Alerts are checked as seldom as on a real host, for measurements. */
+      realIntervals: z.boolean().default(false),
       /** Percentage of driver calls that fail. */
       chaos: z.number().min(0).max(100).default(0),
       /** The hosts run a live system, and the first one can be installed. */

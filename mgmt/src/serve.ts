@@ -69,7 +69,8 @@ function consoleService(deps: Deps, facts: () => ConsoleFacts) {
       hostName: deps.hostName,
       text: () => consoleText(facts()),
       health: async () => (await deps.health.summary()).status,
-      runningVms: async () => features.vms.service.list().filter(({ state }) => state.power === 'running').length,
+      runningVms: async () =>
+        (await features.vms.service.views()).filter(({ state }) => state.power === 'running').length,
       poolNames: async () =>
         Object.fromEntries((await readKind(core.store, poolKind).list()).map(({ id, name }) => [id, name])),
       resetPassword: password => auth.resetPassword(password),

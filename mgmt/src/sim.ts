@@ -37,7 +37,6 @@ import { SANDBOX_SWITCH } from './system/systemd/sandbox.ts'
 import { createSimUpdateDriver } from './updates/host/index.ts'
 import type { UpdateDriver } from './updates/host/update.driver.ts'
 import { createSimVmDriver, seedSimVms } from './vms/index.ts'
-import type { VmDriver } from './vms/vm.driver.ts'
 
 const TIB = 1024 ** 4
 /** Delay until the simulated DHCP notices that VMs were started, in milliseconds. */
@@ -65,7 +64,7 @@ export interface Simulation {
   readonly poolTypes: PoolTypes
   readonly volumeGroups: VolumeGroupDriver
   readonly networks: NetworkDriver
-  readonly vms: VmDriver
+  readonly vms: ReturnType<typeof createSimVmDriver>
   /** Called before storage starts. */
   seedStorage(core: Core): Promise<void>
   /** Called before VMs start, when hosts, storage and networks run. */
@@ -142,7 +141,7 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
   /** Network adapters of running VMs, for the simulated DHCP. */
   let adapters: { networkId: string; mac: string; hostName: string }[] = []
   const readAdapters = async () => {
-    const running = new Set((await vms.list()).filter(vm => vm.power === 'running').map(vm => vm.id))
+    const running = new Set(vms.simulate.guests().flatMap(({ id, power }) => (power === 'running' ? id : [])))
     adapters = (await readKind(store, vmKind).list()).flatMap(({ id, name, config }) =>
       running.has(id) ? config.nics.map(({ networkId, mac }) => ({ networkId, mac, hostName: name })) : [],
     )

@@ -76,10 +76,10 @@ export interface MonitoringPort {
   vmRecentLoad(vmId: string): RecentLoad | undefined
   /** Throws `not_found`. */
   vm(vmId: string): Vm
-  vms(): Vm[]
+  vms(): Promise<Vm[]>
   attachedVolumes(): Promise<Volume[]>
   vmCounters(vmId: string): VmCounters
-  vmsIn(...states: PowerState[]): Vm[]
+  vmsIn(...states: PowerState[]): Promise<Vm[]>
   vmsWith(health: HealthFilter): Vm[]
   /** The names of the VMs of all hosts, by the MAC addresses of their adapters. */
   vmsByMac(): Promise<Record<string, string>>

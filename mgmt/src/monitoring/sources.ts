@@ -1,4 +1,5 @@
 import { readKind } from '../core/kinds/kind-reader.ts'
+import { mapInSlices } from '../core/lib/in-slices.ts'
 import { damagedFiles } from '../core/state/files.ts'
 import { shortageOf } from '../core/state/space.ts'
 import type { FeatureContext } from '../feature.ts'
@@ -41,13 +42,12 @@ export const monitoringPort = (
     for (const record of await list({ attached: true })) volumes.push(await view(record))
     return volumes
   },
-  vms: () => features().vms.service.list(),
+  vms: () => features().vms.service.views(),
   vmCounters: vmId => features().vms.service.sampled.counters(vmId),
-  vmsIn(...states) {
+  async vmsIn(...states) {
     const { records, powerOf, view } = features().vms.service
-    return records()
-      .filter(record => states.includes(powerOf(record)))
-      .map(view)
+    const wanted = records().filter(record => states.includes(powerOf(record)))
+    return await mapInSlices(wanted, 500, view)
   },
   vmsWith(health) {
     const { records, guests, view } = features().vms.service

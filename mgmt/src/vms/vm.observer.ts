@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
+import { mapInSlices } from '../core/lib/in-slices.ts'
 import type { StreamSpec, Worker, Workers } from '../core/workers/workers.ts'
 import { NOT_RESPONDING } from './libvirt/silence.rules.ts'
 import type { ObservedVm, VmDriver } from './vm.driver.ts'
@@ -24,6 +25,8 @@ export interface VmObserver {
   /** A single VM that does not respond keeps what was last known about it, with the power state `unknown`. */
   get(id: string): ObservedVm | undefined
   all(): Iterable<ObservedVm>
+  /** Increases whenever one of them changes. */
+  version(): number
   /** Refreshes one VM now. */
   refresh(id: string): Promise<ObservedVm | undefined>
   /** Resolves with true as soon as `condition` holds for the VM, with false after `ms` milliseconds. */
@@ -50,6 +53,7 @@ export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
   const refreshOf = new Map<string, number>()
   let onChange: ChangeListener = () => {}
   let refreshes = 0
+  let version = 0
   let known = false
   let hasReconnected = false
   let readingAll: Worker | undefined
@@ -65,6 +69,7 @@ export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
     if (isDeepStrictEqual(seen.get(id), vm)) return
     if (vm === undefined) seen.delete(id)
     else seen.set(id, vm)
+    version += 1
     notify(id)
   }
   const markUnknown = (error: unknown): never => {
@@ -81,11 +86,12 @@ export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
     known = true
     const ids = new Set(vms.map(vm => vm.id))
     for (const id of [...seen.keys()]) if (!ids.has(id)) note(id, undefined, sequence)
-    for (const vm of vms) {
+    // Until all are noted for the first time, the others would count as off.
+    await mapInSlices(vms, wasKnown ? 250 : Number.POSITIVE_INFINITY, vm => {
       // The list does not wait for a VM that is merely slow, so a read of its own decides.
       if (vm.power === 'unknown') refreshSoon(vm.id)
       if (vm.power !== 'unknown' || !wasKnown || !seen.has(vm.id)) note(vm.id, vm, sequence)
-    }
+    })
     if (!wasKnown) notify(undefined)
   }
   const read = async (id: string) => {
@@ -150,6 +156,7 @@ export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
     },
     get: id => seen.get(id),
     all: () => seen.values(),
+    version: () => version,
     refresh,
 
     async until(id, condition, ms, signal) {

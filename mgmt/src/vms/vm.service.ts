@@ -4,6 +4,7 @@ import { ApiError } from '../core/api/errors.ts'
 import type { MemberPort } from '../core/api/peers.ts'
 import type { Core, Requestor, Service } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
+import { mapInSlices } from '../core/lib/in-slices.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { Vm, VmAction, VmClone, VmCreate, VmMoveDisks, VmPreview, VmUpdate } from '../model/vms/vm.schema.ts'
 import { createVmBackups, type VmBackups } from './backup/index.ts'
@@ -95,6 +96,8 @@ export interface VmService
   readonly secureBoot: SecureBootService
   readonly windowsSetup: WindowsSetupService
   list(): Vm[]
+  /** The same without holding up other requests. */
+  views(): Promise<Vm[]>
   /** This host's VMs as they are stored; `view` adds their state. Throws `unavailable` until they are read. */
   records(): StoredVm[]
   view(record: StoredVm): Vm
@@ -310,6 +313,7 @@ export function createVmService(
     },
 
     list: () => ownRecords().map(context.view),
+    views: () => mapInSlices(ownRecords(), 500, context.view),
     records: () => [...records.complete()].filter(core.owns),
     view: context.view,
     powerOf: context.powerOf,

@@ -86,3 +86,10 @@ test('the hour of a VM that came from another host begins with what it had there
   history.release('b')
   expect(history.read('b', 3600).series.cpuPercent?.[0]).toBe(2)
 })
+
+test('the points of many VMs are added in slices, and appear together', () => {
+  const points = new Map(Array.from({ length: 600 }, (_, at) => [`vm-${at}`, point(at)]))
+  const last = (id: string) => history.read(id, 5).series.cpuPercent
+  const between = Array.from(history.adding(END, points), () => last('vm-1'))
+  expect([between, last('vm-1'), last('vm-599')]).toEqual([[[], []], [1], [599]])
+})

@@ -7,6 +7,7 @@ const WINDOW = 3600
 const CAPACITY = WINDOW / FINE_SECONDS
 /** Of the finest averages in the archive. */
 const SLOT_SECONDS = 300
+const SLICE = 250
 
 /** One value per series; NaN for a gap. */
 export type Point<Series extends string> = Record<Series, number>
@@ -32,22 +33,17 @@ export class History<Series extends string> {
 
   /** `time` in Unix seconds, increasing. Those that are not in `points` get a gap. */
   add(time: number, points: ReadonlyMap<string, Point<Series>>): void {
+    for (const _ of this.adding(time, points));
+  }
+
+  /** The same in slices, after each of which it yields. Readers see the points when it has ended. */
+  *adding(time: number, points: ReadonlyMap<string, Point<Series>>): Generator<void> {
+    this.#length = Math.min(this.#length, CAPACITY - 1)
     this.#times[this.#next] = time
-    for (const [id, point] of points) {
-      if (!this.#columns.has(id)) {
-        this.#columns.set(id, new Float32Array(CAPACITY * this.#series.length).fill(Number.NaN))
-        this.#since.set(id, time)
-      }
-      this.#archive.add(
-        id,
-        time,
-        this.#series.map(name => point[name]),
-      )
-    }
-    for (const [id, columns] of this.#columns) {
-      this.#series.forEach((name, index) => {
-        columns[index * CAPACITY + this.#next] = points.get(id)?.[name] ?? Number.NaN
-      })
+    let count = 0
+    for (const id of new Set([...this.#columns.keys(), ...points.keys()])) {
+      this.#write(id, time, points.get(id))
+      if (++count % SLICE === 0) yield
     }
     this.#next = (this.#next + 1) % CAPACITY
     this.#length = Math.min(this.#length + 1, CAPACITY)
@@ -82,6 +78,20 @@ export class History<Series extends string> {
     this.#since.delete(id)
   }
 
+  #write(id: string, time: number, point: Point<Series> | undefined): void {
+    if (point !== undefined && !this.#columns.has(id)) {
+      this.#columns.set(id, new Float32Array(CAPACITY * this.#series.length).fill(Number.NaN))
+      this.#since.set(id, time)
+    }
+    const columns = this.#columns.get(id)
+    if (columns === undefined) return
+    const values = this.#series.map(name => point?.[name] ?? Number.NaN)
+    if (point !== undefined) this.#archive.add(id, time, values)
+    values.forEach((value, index) => {
+      columns[index * CAPACITY + this.#next] = value
+    })
+  }
+
   #positionOf(back: number): number {
     return (this.#next - back + CAPACITY) % CAPACITY
   }
@@ -89,11 +99,13 @@ export class History<Series extends string> {
   #readFine(id: string, from: number, to: number): Metrics {
     const columns = this.#columns.get(id)
     const positions: number[] = []
-    for (let back = this.#length; back > 0 && columns !== undefined; back--) {
+    for (let back = 1; back <= this.#length && columns !== undefined; back++) {
       const position = this.#positionOf(back)
       const time = this.#times[position] ?? 0
-      if (time >= from && time <= to) positions.push(position)
+      if (time < from) break
+      if (time <= to) positions.push(position)
     }
+    positions.reverse()
     const series = this.#series.map((name, index) => {
       const values = positions.map(position => columns?.[index * CAPACITY + position] ?? Number.NaN)
       return [name, values.map(value => (Number.isNaN(value) ? null : value))]

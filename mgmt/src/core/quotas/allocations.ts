@@ -3,6 +3,7 @@ import type { Kind, Phase, Resource } from '../kinds/declarations.ts'
 import { readKind } from '../kinds/kind-reader.ts'
 import { openRecords } from '../kinds/record-store.ts'
 import { allKinds, kindsNamed } from '../kinds/registry.ts'
+import { inSlices } from '../lib/in-slices.ts'
 import type { Store } from '../store/store.ts'
 import { heldSizeRecord, storageClaimRecord } from './quota.kind.ts'
 import { amountsOf, atLeast, QUOTA_ITEMS, sumOf, times } from './quota.rules.ts'
@@ -35,7 +36,7 @@ export async function allocations(store: Store, items: readonly QuotaItem[]) {
   const found: (Allocation & { id: string; createdAt: string })[] = []
   const held = await heldSizes(store)
   for (const kind of allKinds().filter(({ usage }) => items.some(item => usage?.[item]))) {
-    for (const resource of await readKind(store, kind).list())
+    for await (const resource of inSlices(await readKind(store, kind).list(), 1_000))
       for (const each of await allocationsOf(store, kind, resource, held.get(resource.id)))
         found.push({ ...each, id: resource.id, createdAt: resource.createdAt })
   }
@@ -56,7 +57,8 @@ async function storageClaims(store: Store): Promise<Allocation[]> {
 /** Reads all resources once, for the totals of any number of projects. */
 export async function usedByEach(store: Store, items: readonly QuotaItem[] = QUOTA_ITEMS) {
   const all = [...(await allocations(store, items)), ...(await storageClaims(store))]
-  return (projectId: string) => totalOf(all, projectId)
+  const byProject = Map.groupBy(all, ({ projectId }) => projectId)
+  return (projectId: string) => totalOf(byProject.get(projectId) ?? [], projectId)
 }
 
 export const usedBy = async (store: Store, projectId: string, items: readonly QuotaItem[] = QUOTA_ITEMS) =>

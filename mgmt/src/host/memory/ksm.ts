@@ -1,6 +1,7 @@
 import type { Core } from '../../core/api/ports.ts'
 import { DEFAULT_PROJECT_ID, projectIdOf } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { inSlices } from '../../core/lib/in-slices.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
 import { isPinned, systemReserveMiB } from './budget.rules.ts'
 import type { Guest, MemoryDriver } from './memory.driver.ts'
@@ -25,7 +26,8 @@ export function createKsm(core: Pick<Core, 'store' | 'tasks' | 'owns'>, driver: 
 
   /** Resolves with whether anything is left to watch or to undo. */
   async function run(isEnabled: boolean): Promise<boolean> {
-    const guests = await Promise.all((await driver.guests()).map(classify))
+    const guests: Awaited<ReturnType<typeof classify>>[] = []
+    for await (const guest of inSlices(await driver.guests(), 250)) guests.push(await classify(guest))
     const [load, { isRunning, savedMiB }] = [await driver.load(), await driver.ksm()]
     const before = isOpen
     // An earlier process of the service may have opened the guests of the first round.

@@ -4,7 +4,7 @@ type Domain = { id: string; name: string; startedAt: number | null; live: { memo
 
 /** The part of the simulated hypervisor that it reads. */
 interface Hypervisor {
-  list(): Promise<Domain[]>
+  simulate: { guests(): (Omit<Domain, 'live'> & { memoryMiB: number })[] }
   get(id: string): Promise<Domain | undefined>
   hostMemory(): Promise<MemoryLoad>
 }
@@ -19,7 +19,10 @@ export function createSimMemoryDriver(hypervisor: Hypervisor): MemoryDriver {
   let isRunning = false
   const guestOf = ({ id, name, startedAt, live }: Domain) =>
     live ? [{ id, name, run: `${id} ${startedAt}`, memoryMiB: live.memoryMiB }] : []
-  const running = async () => (await hypervisor.list()).flatMap(guestOf)
+  const running = async () =>
+    hypervisor.simulate
+      .guests()
+      .flatMap(({ id, name, startedAt, memoryMiB }) => guestOf({ id, name, startedAt, live: { memoryMiB } }))
   const find = async (id: string) => {
     const domain = await hypervisor.get(id)
     return domain && guestOf(domain)[0]

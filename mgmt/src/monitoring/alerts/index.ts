@@ -10,8 +10,8 @@ const TIMES = { everyMs: 15_000, scale: 1 }
 /** Tests do not wait for minutes. */
 const SIM_TIMES = { everyMs: 1_000, scale: 0.05 }
 
-export function alertsFeature({ core, sim, health }: FeatureContext, ports: Ports): Feature<AlertService> {
-  const times = sim ? SIM_TIMES : TIMES
+export function alertsFeature({ core, config, sim, health }: FeatureContext, ports: Ports): Feature<AlertService> {
+  const times = sim && !config.sim.realIntervals ? SIM_TIMES : TIMES
   const store = alertStore(core, () => core.events.resource('settings', 'alerts', 'updated'))
   const stopped = stoppedHosts(core.store, core.hostId)
   const observer = createObserver(core, ports.monitoring, { health, stopped, scale: times.scale })

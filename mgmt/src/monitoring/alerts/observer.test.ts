@@ -4,7 +4,7 @@ import type { MonitoringPort } from '../monitoring.port.ts'
 import { FAILING_MS } from './failing-checks.ts'
 import { createObserver } from './observer.ts'
 
-const online = (id: string) => ({ id, name: id, status: 'online', state: { status: 'online' } })
+const online = (id: string) => ({ id, name: id, status: 'online', state: { status: 'online', vms: { total: 0 } } })
 
 /** The host `hostId` in a cluster of alpha and bravo. Sources that `port` lacks fail. */
 function observerOn(hostId: string, port: object = {}) {

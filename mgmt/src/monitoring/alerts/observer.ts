@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Cluster } from '../../cluster/cluster.schema.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { idFromName } from '../../core/lib/id.ts'
+import { mapInSlices } from '../../core/lib/in-slices.ts'
 import type { HealthReport } from '../../host/health/health.schema.ts'
 import type { AlertKind } from '../../model/alerts/alert.schema.ts'
 import { runsVms } from '../../model/members/role.rules.ts'
@@ -18,6 +19,9 @@ const SOURCE_TIMEOUT_MS = 10_000
 const READ_ONLY_MARGIN_MS = 30_000
 /** After a start or a loss of quorum, a host needs a moment to reach the others and to update its copy of the store. */
 const CATCH_UP_MS = 30_000
+
+/** With more, each check begins in a turn of the event loop of its own: many of them look at every VM. */
+const MANY_VMS = 250
 
 /** A stable id, so that two hosts that see the same problem write the same record. */
 const alertId = ({ kind, subject }: Pick<Problem, 'kind' | 'subject'>) => idFromName(`${kind} ${subject}`)
@@ -81,7 +85,8 @@ export function createObserver(
         ...(isFirst ? checksOf(null, sharedSources(port, cluster, shared)) : []),
       ]
       if (!isFirst) for (const [key, { hostId }] of results) if (hostId === null) results.delete(key)
-      const polled = Promise.all(checks.map(poll))
+      const hasMany = hosts.reduce((sum, { state }) => sum + state.vms.total, 0) > MANY_VMS
+      const polled = Promise.all(hasMany ? await mapInSlices(checks, 1, poll) : checks.map(poll))
       await Promise.race([polled, delay(SOURCE_TIMEOUT_MS * scale, undefined, { ref: false })])
       const overdue = failing.overdue(checks.map(({ key }) => key))
       const gaps = own ? seenOn(own.id, monitoringProblems(own, overdue)) : []

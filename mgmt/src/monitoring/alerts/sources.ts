@@ -111,9 +111,10 @@ export function ownSources(
     )
   const lostPool = async (pool: Pool) => {
     const volumes = await port.volumesIn(pool.id)
-    const vms = port
-      .vmsIn('running', 'paused')
-      .map(({ name, config }) => ({ name, usesPool: config.disks.some(({ volumeId }) => volumes.has(volumeId)) }))
+    const vms = (await port.vmsIn('running', 'paused')).map(({ name, config }) => ({
+      name,
+      usesPool: config.disks.some(({ volumeId }) => volumes.has(volumeId)),
+    }))
     return lostPoolProblem(host, pool, { members: cluster.members, vms })
   }
   return {
@@ -210,8 +211,8 @@ export function ownSources(
       kinds: ['vm'],
       every: MINUTE / 4,
       async check() {
-        const stopped = port.vmsIn('crashed', 'paused').flatMap(problems.vmProblems)
-        const found = [...stopped, ...port.vmsIn('unknown').flatMap(hungVmProblems)]
+        const stopped = (await port.vmsIn('crashed', 'paused')).flatMap(problems.vmProblems)
+        const found = [...stopped, ...(await port.vmsIn('unknown')).flatMap(hungVmProblems)]
         const full = port.vmsWith({ minFileSystemPercent: FULL_PERCENT }).flatMap(fullFileSystemProblems)
         // The guard pauses and kills VMs that run on other hosts by now.
         const judged = found.map(async each => ({ ...each, isInDoubt: await port.mayHaveFailedOver(each.resource.id) }))

@@ -26,7 +26,9 @@ export const diagnosisRoutes =
         const { poolId, slow } = request.query
         const query = new URLSearchParams({ ...(poolId && { poolId }), ...(slow && { slow }) })
         const others = await pagesOfOtherHosts<VmLoad>(request, `monitoring/vms?${query}`)
-        const own = service.loads(poolId).filter(({ cause }) => slow === undefined || slow === String(cause !== null))
+        const own = (await service.loads(poolId)).filter(
+          ({ cause }) => slow === undefined || slow === String(cause !== null),
+        )
         return { items: [...own, ...others.flatMap(({ items }) => items)].filter(listedFor(request)) }
       },
     })

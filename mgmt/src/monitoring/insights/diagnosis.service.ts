@@ -1,10 +1,12 @@
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { mapInSlices } from '../../core/lib/in-slices.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
+import type { Vm } from '../../model/vms/vm.schema.ts'
 import { poolKind } from '../../storage/storage.kind.ts'
-import type { MonitoringPort } from '../monitoring.port.ts'
+import type { MonitoringPort, RecentLoad } from '../monitoring.port.ts'
 import { diagnose, slowPoolId } from './diagnosis.rules.ts'
 import type { VmDiagnosis } from './diagnosis.schema.ts'
 import { vmLoadInPool, vmLoadOf } from './load.rules.ts'
@@ -14,7 +16,7 @@ const PEER_MS = 2_000
 
 export interface DiagnosisService {
   /** Of the running VMs of this host. */
-  loads(poolId?: string): VmLoad[]
+  loads(poolId?: string): Promise<VmLoad[]>
   diagnose(vmId: string): Promise<VmDiagnosis>
 }
 
@@ -24,13 +26,15 @@ export function createDiagnosisService(
   port: Pick<MonitoringPort, 'vm' | 'vmsIn' | 'vmRecentLoad'>,
   peers: () => MemberPort,
 ): DiagnosisService {
-  const measured = () =>
-    port.vmsIn('running').flatMap(vm => {
+  const measured = async <T>(convert: (vm: Vm, load: RecentLoad) => T | undefined): Promise<T[]> => {
+    const all = await mapInSlices(await port.vmsIn('running'), 250, vm => {
       const load = port.vmRecentLoad(vm.id)
-      return load === undefined ? [] : [{ vm, load }]
+      return load && convert(vm, load)
     })
+    return all.filter(each => each !== undefined)
+  }
   const loads = (poolId?: string) =>
-    measured().flatMap(({ vm, load }) => (poolId ? (vmLoadInPool(vm, load, poolId) ?? []) : vmLoadOf(vm, load)))
+    measured((vm, load) => (poolId ? vmLoadInPool(vm, load, poolId) : vmLoadOf(vm, load)))
   const otherHostIds = () =>
     peers()
       .hostIds()
@@ -46,16 +50,18 @@ export function createDiagnosisService(
     const pool = poolId === undefined ? undefined : await readKind(core.store, poolKind).get(poolId)
     if (pool === undefined) return undefined
     const elsewhere = await Promise.all(pool.config.shared ? otherHostIds().map(id => loadsOn(id, pool.id)) : [])
-    return { name: pool.name, loads: [...loads(pool.id), ...elsewhere.flat()] }
+    return { name: pool.name, loads: [...(await loads(pool.id)), ...elsewhere.flat()] }
   }
 
   return {
     loads,
     async diagnose(vmId) {
       const [vm, load] = [port.vm(vmId), port.vmRecentLoad(vmId)]
-      const onHost = measured()
-        .filter(other => other.vm.id !== vm.id && other.vm.state.hostId === vm.state.hostId)
-        .map(other => ({ config: other.vm.config, state: other.vm.state, load: vmLoadOf(other.vm, other.load) }))
+      const onHost = await measured((other, recent) =>
+        other.id !== vm.id && other.state.hostId === vm.state.hostId
+          ? { config: other.config, state: other.state, load: vmLoadOf(other, recent) }
+          : undefined,
+      )
       const pool = await poolOf(load && slowPoolId(vm, load))
       return diagnose({ vm, load, onHost, pool, hasOtherHosts: otherHostIds().length > 0 })
     },

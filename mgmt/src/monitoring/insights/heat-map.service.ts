@@ -8,16 +8,16 @@ export type HeatMaps = (target: 'hosts' | 'vms', query: HeatMapQuery & { end: nu
 
 /** The rows of this host, or of its VMs, including those that have stopped since. */
 export function createHeatMaps(port: Pick<MonitoringPort, 'hosts' | 'vms' | 'load' | 'vmLoad'>): HeatMaps {
-  const subjectsOf = (target: 'hosts' | 'vms') =>
+  const subjectsOf = async (target: 'hosts' | 'vms') =>
     target === 'hosts'
       ? port.hosts().map(({ id, name, state }) => ({ id, name, memoryBytes: state.memoryBytes }))
-      : port.vms().map(({ id, name, config }) => ({ id, name, memoryBytes: config.memoryMiB * 1024 ** 2 }))
+      : (await port.vms()).map(({ id, name, config }) => ({ id, name, memoryBytes: config.memoryMiB * 1024 ** 2 }))
 
   return async (target, { metric, seconds, end, limit }) => {
     const grid = gridOf(seconds, end, Date.now() / 1000)
     const read = target === 'hosts' ? port.load : port.vmLoad
     const rows: HeatMapRow[] = []
-    for (const subject of subjectsOf(target)) {
+    for (const subject of await subjectsOf(target)) {
       // Reading a week takes milliseconds for each VM, and other requests must not wait for all of them.
       await nextTurn()
       const { timestamps, series } = read(subject.id, end - grid.start, end)

@@ -22,11 +22,22 @@ function line(name: string, { labels, value }: Sample): string[] {
   return [`${name}${all.length === 0 ? '' : `{${all.join(',')}}`} ${value}`]
 }
 
-export function exposition(families: readonly Family[]): string {
-  const lines = families.flatMap(({ name, type, help, samples }) => {
-    const known = samples.flatMap(sample => line(name, sample))
-    return known.length === 0 ? [] : [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`, ...known]
-  })
+/** A family with the lines of its samples. */
+export type Rendered = Omit<Family, 'samples'> & { readonly lines: string }
+
+export const rendered = ({ samples, ...family }: Family): Rendered => ({
+  ...family,
+  lines: samples.flatMap(sample => line(family.name, sample)).join('\n'),
+})
+
+/** A family may come in several parts. */
+export function exposition(families: readonly (Family | Rendered)[]): string {
+  const parts = families.map(each => ('lines' in each ? each : rendered(each))).filter(({ lines }) => lines !== '')
+  const lines = [...Map.groupBy(parts, ({ name }) => name)].flatMap(([name, own]) => [
+    `# HELP ${name} ${own[0]?.help}`,
+    `# TYPE ${name} ${own[0]?.type}`,
+    ...own.map(part => part.lines),
+  ])
   return `${lines.join('\n')}\n`
 }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { exposition } from './exposition.rules.ts'
+import { exposition, rendered } from './exposition.rules.ts'
 
 it('values are written with escaped labels, and unknown ones are left out', () => {
   const text = exposition([
@@ -24,4 +24,17 @@ it('values are written with escaped labels, and unknown ones are left out', () =
       '',
     ].join('\n'),
   )
+})
+
+it('the parts of a family are written together, under one heading', () => {
+  const part = (name: string, vm: string) =>
+    rendered({ name, type: 'gauge', help: 'Help.', samples: [{ labels: { vm }, value: 1 }] })
+  const lines = exposition([part('a', 'web'), part('b', 'web'), part('a', 'db')]).split('\n')
+  expect(lines.slice(0, 5)).toEqual([
+    '# HELP a Help.',
+    '# TYPE a gauge',
+    'a{vm="web"} 1',
+    'a{vm="db"} 1',
+    '# HELP b Help.',
+  ])
 })

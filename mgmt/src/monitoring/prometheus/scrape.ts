@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { jobKind } from '../../backups/backup.kind.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { inProjectOf, projectIdOf } from '../../core/api/project-id.ts'
@@ -15,12 +16,15 @@ import { volumeKind } from '../../storage/storage.kind.ts'
 import { pressureOf } from '../insights/pressure.rules.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import { cephFamilies, clusterFamilies } from './cluster-families.rules.ts'
-import { exposition } from './exposition.rules.ts'
+import { exposition, type Rendered, rendered } from './exposition.rules.ts'
 import { alertFamilies, buildFamily, hostFamilies, poolFamilies, vmFamilies } from './families.rules.ts'
 import type { MachineDriver } from './machine.driver.ts'
 import { healthFamilies, machineFamilies } from './machine-families.rules.ts'
 import { slowReadings } from './slow-readings.ts'
 import { backupFamilies, projectFamilies } from './workload-families.rules.ts'
+
+/** VMs in one turn of the event loop. Each has about forty samples. */
+const SLICE = 100
 
 async function quotasIn(store: Core['store']) {
   const usedBy = await usedByEach(store)
@@ -91,6 +95,14 @@ export function createScrape(
       diskBytes: disks.reduce((sum, volume) => sum + (volume?.config.sizeBytes ?? 0), 0),
     }
   }
+  const ofVms = async () => {
+    const [parts, vms]: [Rendered[], Vm[]] = [[], await port.vms()]
+    for (let from = 0; from < vms.length; from += SLICE) {
+      if (from > 0) await nextTurn()
+      parts.push(...vmFamilies(await Promise.all(vms.slice(from, from + SLICE).map(measured))).map(rendered))
+    }
+    return parts
+  }
   return async () => {
     const hosts = port.hosts().map(host => ({ ...host, counters: port.hostCounters(host.id) }))
     const own = hosts.find(({ id }) => id === core.hostId)
@@ -100,7 +112,7 @@ export function createScrape(
       buildFamily(version),
       ...hostFamilies(hosts),
       ...(own ? await hardware(own) : []),
-      ...vmFamilies(await Promise.all(port.vms().map(measured))),
+      ...(await ofVms()),
       ...poolFamilies(pools.map(pool => ({ ...pool, ...port.poolTrend(pool.id) }))),
       ...cephFamilies(await Promise.all(onCeph.map(async pool => ({ pool, ceph: await slow.ceph(pool.id) })))),
       ...clusterFamilies(await port.cluster()),

@@ -2,10 +2,11 @@ import type { ClusterPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { InProject } from '../../core/api/project-id.ts'
+import { mapInSlices } from '../../core/lib/in-slices.ts'
 import type { OverlayConfig } from '../nat.rules.ts'
 import type { RoutingPort } from '../routers/router.port.ts'
 import type { PlannedRouter } from '../routers/routing.plan.ts'
-import { type Candidate, type Group, groupsOf } from '../security/membership.rules.ts'
+import { type Candidate, type Group, groupsOf, membershipIn } from '../security/membership.rules.ts'
 import { type Policy, planPolicy, type Surroundings, type VmAdapter } from '../security/policy.rules.ts'
 import { policyStore } from '../security/policy.store.ts'
 import { ofType } from '../type.rules.ts'
@@ -179,7 +180,10 @@ export function createOverlayService(
     const plugged = await driver.plugged()
     const adapters = groups.length + plugged.size === 0 ? [] : (known ?? (await store.adapters()).adapters)
     allAdapters = known ?? adapters
-    filtered = new Set(adapters.filter(each => groupsOf(groups, each).length > 0).map(({ id }) => id))
+    const groupsOfVm = membershipIn(groups)
+    filtered = new Set(
+      (await mapInSlices(adapters, 2_000, each => (groupsOfVm(each).length > 0 ? each.id : []))).flat(),
+    )
     const all = adapters.length === 0 ? [] : await allNetworks()
     return planPolicy(groups, adapters, { networks: all, plugged, isHere, leasedTo })
   }

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { type FollowOptions, openRecords } from '../../core/kinds/record-store.ts'
+import { mapInSlices } from '../../core/lib/in-slices.ts'
 import { isInCidr } from '../../core/lib/ip.ts'
 import type { Store } from '../../core/store/store.ts'
 import { staticAddressesOf } from '../../model/guest/networks.rules.ts'
@@ -96,29 +97,32 @@ export function overlayStore(store: Store) {
         : EMPTY_PLAN
       const hasStatic = all.some(({ config }) => config.cloudInit?.network || config.cloudInit?.otherNetworks)
       const overlayIds = new Set(hasStatic ? (await overlays()).map(({ id }) => id) : [])
-      const adapters = all.flatMap(({ id: vmId, name: vmName, projectId, hostId, config, config: { nics, tags } }) =>
-        nics.map(({ id, mac, networkId, addresses, fixedAddress, connected = true }, index) => ({
-          id,
-          mac,
-          networkId,
-          ...(addresses &&
-            withoutForeign(
-              plan,
-              networkId,
-              nics.map(nic => nic.networkId),
-              addresses,
-            )),
-          fixedAddress: fixedAddress ?? (overlayIds.has(networkId) ? staticToAssign(config, index) : undefined),
-          connected,
-          vmId,
-          vmName,
-          projectId,
-          hostId,
-          targetHostId: targets.get(vmId) === hostId ? undefined : targets.get(vmId),
-          tags,
-        })),
+      const ofEach = await mapInSlices(
+        all,
+        2_000,
+        ({ id: vmId, name: vmName, projectId, hostId, config, config: { nics, tags } }) =>
+          nics.map(({ id, mac, networkId, addresses, fixedAddress, connected = true }, index) => ({
+            id,
+            mac,
+            networkId,
+            ...(addresses &&
+              withoutForeign(
+                plan,
+                networkId,
+                nics.map(nic => nic.networkId),
+                addresses,
+              )),
+            fixedAddress: fixedAddress ?? (overlayIds.has(networkId) ? staticToAssign(config, index) : undefined),
+            connected,
+            vmId,
+            vmName,
+            projectId,
+            hostId,
+            targetHostId: targets.get(vmId) === hostId ? undefined : targets.get(vmId),
+            tags,
+          })),
       )
-      return { adapters, areAll }
+      return { adapters: ofEach.flat(), areAll }
     },
 
     async networks(): Promise<OverlayNetwork[]> {

@@ -11,6 +11,9 @@ export interface Group extends InProject {
   readonly config: SecurityGroupConfig
 }
 
+/** Stands for any VM among ids and tags. */
+const ALL = ''
+
 /** What makes a VM a member. */
 export interface Candidate extends InProject {
   readonly vmId: string
@@ -39,6 +42,22 @@ export const isInGroup = (group: Group, vm: Candidate): boolean =>
 
 export const groupsOf = <G extends Group>(groups: readonly G[], vm: Candidate): G[] =>
   groups.filter(group => isInGroup(group, vm))
+
+/** `groupsOf` for many VMs, which only asks the groups that name a VM or one of its tags. */
+export function membershipIn<G extends Group>(groups: readonly G[]): (vm: Candidate) => G[] {
+  const places = groups.flatMap(({ config: { mandatory, vmIds, tags } }, at) =>
+    (mandatory ? [ALL] : [...vmIds, ...tags]).map(key => ({ key: key.toLowerCase(), at })),
+  )
+  const byKey = Map.groupBy(places, ({ key }) => key)
+  return vm => {
+    const named = new Set<number>()
+    for (const key of [ALL, vm.vmId, ...vm.tags]) for (const { at } of byKey.get(key.toLowerCase()) ?? []) named.add(at)
+    return groupsOf(
+      [...named].sort((a, b) => a - b).map(at => groups[at] as G),
+      vm,
+    )
+  }
+}
 
 /** The groups of a VM whose rules count, the mandatory ones last. What one that only logs lets pass must not open the others. */
 export function decidingOf<G extends Group>(own: readonly G[]): readonly G[] {

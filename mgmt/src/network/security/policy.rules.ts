@@ -2,7 +2,7 @@ import type { NetworkConfig } from '../network.schema.ts'
 import { isBoundHere } from '../overlay/migration/binding.rules.ts'
 import type { Adapter } from '../overlay/overlay.rules.ts'
 import { isTunnelled } from '../type.rules.ts'
-import { type Candidate, canFilter, decidingOf, type Group, groupsOf, onlyAllowingOf } from './membership.rules.ts'
+import { type Candidate, canFilter, decidingOf, type Group, membershipIn, onlyAllowingOf } from './membership.rules.ts'
 import type { SecurityGroupConfig } from './security-group.schema.ts'
 
 /** What the security groups of the cluster require of one host. Pure. */
@@ -63,18 +63,20 @@ export function planPolicy(
     ]),
   )
   const filtered: Adapter[] = []
+  const groupsOfVm = membershipIn(groups)
   // The NAT networks of other hosts are not among them: their addresses mean other VMs here.
   const known = new Set(networks.map(({ id }) => id))
   for (const adapter of adapters.filter(({ networkId }) => known.has(networkId))) {
-    const own = groupsOf(groups, adapter)
+    const own = groupsOfVm(adapter)
     for (const { id } of own) for (const each of addressesOf(adapter, leasedTo)) planned.get(id)?.addresses.add(each)
     if (!isBoundHere(adapter, isHere)) continue
     for (const { id } of decidingOf(own)) planned.get(id)?.portIds.push(adapter.id)
     for (const { id } of onlyAllowingOf(own)) planned.get(id)?.allowedPortIds.push(adapter.id)
     if (own.length > 0 || plugged.has(adapter.id)) filtered.push(adapter)
   }
+  const byNetwork = Map.groupBy(filtered, ({ networkId }) => networkId)
   const segments = networks.flatMap(({ id, bridge, config }): Segment[] => {
-    const ports = filtered.filter(({ networkId }) => networkId === id)
+    const ports = byNetwork.get(id) ?? []
     if (isTunnelled(config) || !canFilter(config) || ports.length === 0) return []
     return [{ id, bridge, vlan: config.type === 'bridged' ? config.vlan : null, ports }]
   })

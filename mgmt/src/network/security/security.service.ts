@@ -1,5 +1,6 @@
 import { notFound } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { mapInSlices } from '../../core/lib/in-slices.ts'
 import type { HostStatePort } from '../../host/overview/host.port.ts'
 import type { GuestPort } from '../../vms/vm.port.ts'
 import type { HostNetworkPort } from '../host-networks/host-network.port.ts'
@@ -12,7 +13,7 @@ import { aclsOf } from './acl.rules.ts'
 import type { NetworkAdapter } from './adapter.schema.ts'
 import { MAX_CONNECTIONS, type OpenConnection } from './connection.schema.ts'
 import type { FilterDriver } from './filter.driver.ts'
-import { canFilter, groupsOf } from './membership.rules.ts'
+import { canFilter, membershipIn } from './membership.rules.ts'
 import { addressesOf } from './policy.rules.ts'
 import { policyStore } from './policy.store.ts'
 import { denies } from './precedence.rules.ts'
@@ -70,9 +71,10 @@ export function createSecurityService(
       const isOutdated = networks.ovn.policyTrouble() !== undefined
       const exempt = await networks.isolation.exemptAdapterIds()
       const blocked = Map.groupBy(await networks.isolation.blocked(), ({ adapterId }) => adapterId)
-      return adapters.map(adapter => {
+      const groupsOfVm = membershipIn(groups)
+      return await mapInSlices(adapters, 1_000, adapter => {
         const { id, vmId, vmName, hostId, networkId, mac, connected, ignored = [] } = adapter
-        const [own, config, isHere] = [groupsOf(groups, adapter), configs.get(networkId), core.owns(adapter)]
+        const [own, config, isHere] = [groupsOfVm(adapter), configs.get(networkId), core.owns(adapter)]
         const here = isHere ? { port: states.get(mac), isOutdated } : undefined
         return {
           id,

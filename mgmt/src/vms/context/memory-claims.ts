@@ -56,18 +56,44 @@ export function createMemoryClaims(
   const kills = new Map<string, KilledVm & { hostId: string }>()
   const inTurn = inTurns()
 
+  /** By config. Each start adds up the charges of all VMs of its host. */
+  const known = new WeakMap<object, { live: unknown; sizes: number[]; charge: Charge }>()
   const chargeFor = ({ id = '', config }: PlannedVm): Charge => {
-    const disks = config.disks.map(({ volumeId }) => ({
-      sizeGiB: Math.ceil((ports.storage.describeVolume(volumeId)?.sizeBytes ?? 0) / 1024 ** 3),
-    }))
-    return chargeOf({ ...config, ...largerOf(config, observer.get(id)?.live), disks })
+    const live = observer.get(id)?.live
+    const sizes = config.disks.map(({ volumeId }) => ports.storage.describeVolume(volumeId)?.sizeBytes ?? 0)
+    const last = known.get(config)
+    if (live && last?.live === live && sizes.every((size, at) => size === last.sizes[at])) return last.charge
+    const disks = sizes.map(size => ({ sizeGiB: Math.ceil(size / 1024 ** 3) }))
+    const charge = chargeOf({ ...config, ...largerOf(config, live), disks })
+    known.set(config, { live, sizes, charge })
+    return charge
   }
 
   /** Each VM counts once, with the last config that it is listed with. */
   const chargesOn = (hostId: string, more: readonly PlannedVm[] = []): Charge[] => {
-    const running = [...observer.all()].flatMap(({ id, live }) => (live && records.find(id)) ?? [])
-    const here = [...running, ...more].filter(vm => vm.hostId === hostId)
-    return [...new Map(here.map((vm, at) => [vm.id ?? at, vm])).values()].map(chargeFor)
+    const planned = new Map(more.filter(vm => vm.hostId === hostId).map((vm, at) => [vm.id ?? at, vm]))
+    const charges = [...planned.values()].map(chargeFor)
+    for (const { id, live } of observer.all()) {
+      const vm = live && !planned.has(id) ? records.find(id) : undefined
+      if (vm?.hostId === hostId) charges.push(chargeFor(vm))
+    }
+    return charges
+  }
+
+  /** By host, for its view, which many requests and checks read. */
+  const shown = new Map<string, { version: number; charges: Charge[] }>()
+  const forgetShown = () => shown.clear()
+  // The cache of a disk grows with its volume.
+  core.events.subscribe(
+    undefined,
+    event => event.type === 'resource' && event.kind === 'volumes' && forgetShown(),
+    forgetShown,
+  )
+  const shownOn = (hostId: string): Charge[] => {
+    const [version, last] = [records.version() + observer.version(), shown.get(hostId)]
+    const charges = last?.version === version ? last.charges : chargesOn(hostId)
+    shown.set(hostId, { version, charges })
+    return charges
   }
 
   /** The VMs that other hosts are migrating to this one. */
@@ -109,7 +135,7 @@ export function createMemoryClaims(
         .filter(({ isTest }) => isTest)
         .reduce((sum, { vm }) => sum + Math.max(0, vm.config.memoryMiB - (residentMiB(vm.id ?? '') ?? 0)), 0),
 
-    chargesOn: hostId => chargesOn(hostId),
+    chargesOn: shownOn,
     noteKill(vmId) {
       const [vm, at] = [records.find(vmId), observer.get(vmId)?.oomKilledAt]
       if (vm && at) kills.set(vmId, { vmId, name: vm.name, hostId: vm.hostId, at: new Date(at).toISOString() })

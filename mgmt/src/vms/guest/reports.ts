@@ -8,7 +8,7 @@ import { clockOffsetOf } from './guest.clock.ts'
 import type { Guest } from './guest.schema.ts'
 import { fullestOf } from './health.rules.ts'
 
-const INTERVAL_MS = 60_000
+export const INTERVAL_MS = 60_000
 /** No query begins later in a round, so that slow agents do not delay the next one. */
 const ROUND_MS = 30_000
 /** An agent that took longer is asked after the others. */

@@ -1,5 +1,7 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Metrics } from '../../core/api/common.schema.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { mapInSlices } from '../../core/lib/in-slices.ts'
 import { FINE_SECONDS, History } from '../../core/metrics/history.ts'
 import { VM_SERIES } from '../../core/metrics/series.rules.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
@@ -11,6 +13,7 @@ import { recentLoad, type Trail, trailAfter } from './recent.ts'
 import type { VmPoint } from './series.ts'
 
 const SAMPLE_MS = FINE_SECONDS * 1000
+const SLICE = 250
 
 export interface Sampler {
   /** The latest known values of a running VM. */
@@ -55,26 +58,28 @@ export function createSampler(
     // The counters are read when the call begins, however long a busy hypervisor then takes.
     const at = Date.now()
     const samples = anyRuns() ? await driver.samples(isCutOff) : []
-    // The archive is closed after a stop.
-    if (core.workers.signal.aborted) return
     const points = new Map<string, VmPoint>()
+    const known = new Map<string, VmPoint>()
     const readings = new Map<string, Readings>()
     const longer = new Map<string, Trail>()
-    for (const sample of samples) {
+    await mapInSlices(samples, SLICE, sample => {
       const last = before.get(sample.id) ?? {}
       const config = configOf(sample.id)
       const point = config && pointSince(last, at, sample, config.cpus)
       if (config !== undefined && point !== undefined) {
         points.set(sample.id, point)
+        known.set(sample.id, filled(point, latest.get(sample.id)))
         longer.set(sample.id, trailAfter(trails.get(sample.id), config, { at, point, disks: sample.disks }))
       }
       readings.set(sample.id, readingsAfter(last, at, sample))
-    }
+    })
     before = readings
     trails = longer
     resident = new Map(samples.map(({ id, residentMiB }) => [id, residentMiB ?? resident.get(id)]))
-    latest = new Map([...points].map(([id, point]) => [id, filled(point, latest.get(id))]))
-    if (points.size > 0) history.add(Math.round(at / 1000), points)
+    latest = known
+    const slices = history.adding(Math.round(at / 1000), points)
+    // The archive is closed after a stop.
+    while (points.size > 0 && !core.workers.signal.aborted && !slices.next().done) await nextTurn()
   }
 
   return {

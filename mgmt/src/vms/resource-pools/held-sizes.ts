@@ -4,6 +4,7 @@ import { projectIdOf } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
+import { inSlices } from '../../core/lib/in-slices.ts'
 import { heldSizeRecord } from '../../core/quotas/quota.kind.ts'
 import { largerOf, type Size } from '../../model/resource-pools/held-size.rules.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
@@ -49,7 +50,7 @@ export function followHeldSizes(core: Core, vms: OwnVms) {
   const reconcile = async (): Promise<boolean> => {
     const stored = new Map((await records.list()).map(record => [record.id, record]))
     let isIncomplete = false
-    for (const vm of vms.records()) {
+    for await (const vm of inSlices(vms.records(), 500)) {
       const { power, heldSize } = vms.view(vm).state
       const { value, revision = 0 } = stored.get(vm.id) ?? {}
       stored.delete(vm.id)

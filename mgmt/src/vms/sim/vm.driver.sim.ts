@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { EventEmitter, on } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../core/api/errors.ts'
+import { mapInSlices } from '../../core/lib/in-slices.ts'
 import type { Size } from '../../model/resource-pools/held-size.rules.ts'
 import type { PowerState, VmAction } from '../../model/vms/vm.schema.ts'
 import { simBackups } from '../backup/driver/backup.driver.sim.ts'
@@ -36,6 +37,8 @@ export interface SimOptions {
   growFile?: (path: string, sizeBytes: number) => Promise<void>
   copyFile?: (from: string, to: string) => Promise<void>
 }
+
+const SLICE = 250
 
 interface SimVm {
   spec: VmSpec
@@ -165,7 +168,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
   }
 
   return {
-    list: async () => [...vms.values()].map(observe),
+    list: () => mapInSlices(vms.values(), SLICE, observe),
     ping: async () => {},
     isReadable: async () => true,
     hostMemory: async () => ({ totalMiB: 128 * 1024, availableMiB: 64 * 1024 - usedMiB() }),
@@ -296,7 +299,9 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
     }),
     async samples() {
       const running = [...vms.values()].filter(vm => vm.power === 'running')
-      const samples = running.map(vm => sample(vm, vm.spec.id, vm.live ?? hardwareOf(vm.spec), vm.startedAt ?? 0))
+      const samples = await mapInSlices(running, SLICE, vm =>
+        sample(vm, vm.spec.id, vm.live ?? hardwareOf(vm.spec), vm.startedAt ?? 0),
+      )
       resident = new Map(samples.map(each => [each.id, each.residentMiB ?? 0]))
       return samples
     },
@@ -336,6 +341,10 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
       closing.abort()
     },
     simulate: {
+      guests: () =>
+        [...vms.values()].flatMap(({ spec: { id, name }, power, startedAt, live }) =>
+          live ? { id, name, power, startedAt, memoryMiB: live.memoryMiB } : [],
+        ),
       power(id, power, startedAt) {
         const vm = need(id)
         setPower(vm, power)
@@ -350,8 +359,10 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
   }
 }
 
-/** Changes from outside the service. */
+/** Access from outside the service. */
 export interface SimControls {
+  /** The VMs that are on, as the kernel of their host sees them. */
+  guests(): { id: string; name: string; power: PowerState; startedAt: number | null; memoryMiB: number }[]
   /** Puts a VM into a power state, as other tools would. */
   power(id: string, power: PowerState, startedAt?: number): void
   /** Switches a disk to the file `path` on top of its current one. */

@@ -23,8 +23,8 @@ export interface Watched extends InProject {
   id: string
   name: string
   tags?: readonly string[]
-  /** Called only if a rule selects the resource. */
-  read(): Readings
+  /** Called only if a rule selects the resource. It may leave out what is not among `metrics`. */
+  read(metrics: readonly MetricName[]): Readings
 }
 
 const SELECTS = { hostIds: 'hosts', vmIds: 'vms', tags: 'vms', poolIds: 'pools' } as const
@@ -88,7 +88,7 @@ function selects(config: AlertRuleConfig, watched: Watched): boolean {
 /** A metric without a value meets no condition. */
 export function ruleProblems(rules: readonly Pick<AlertRule, 'id' | 'name' | 'config'>[], watched: Watched): Problem[] {
   const selecting = rules.filter(({ config }) => selects(config, watched))
-  const readings = selecting.length === 0 ? {} : watched.read()
+  const readings = selecting.length === 0 ? {} : watched.read(selecting.map(({ config }) => config.metric))
   const { kind, id, name } = watched
   return selecting.flatMap(({ config, ...rule }): Problem[] => {
     const { metric, comparison, threshold, description } = config

@@ -1,3 +1,4 @@
+import { mapInSlices } from '../../../core/lib/in-slices.ts'
 import type { Host } from '../../../host/overview/host.schema.ts'
 import { pressureOf } from '../../insights/pressure.rules.ts'
 import type { MonitoringPort } from '../../monitoring.port.ts'
@@ -12,7 +13,8 @@ const source = (port: MonitoringPort, resources: () => Promise<Watched[]>): Sour
   every: 0,
   async check() {
     const rules = await port.alertRules()
-    return rules.length === 0 ? [] : (await resources()).flatMap(each => ruleProblems(rules, each))
+    if (rules.length === 0) return []
+    return (await mapInSlices(await resources(), 100, each => ruleProblems(rules, each))).flat()
   },
 })
 
@@ -28,14 +30,14 @@ export const hostRules = ({ id, name, state }: Host, port: MonitoringPort): Sour
 
 export const vmRules = (port: MonitoringPort): Source =>
   source(port, async () =>
-    port.vmsIn('running').map(({ id, name, projectId, config, state }) => ({
+    (await port.vmsIn('running')).map(({ id, name, projectId, config, state }) => ({
       kind: 'vms',
       projectId,
       id,
       name,
       tags: config.tags,
-      read() {
-        const recent = port.vmRecentLoad(id)
+      read(metrics) {
+        const recent = metrics.includes('pressurePercent') ? port.vmRecentLoad(id) : undefined
         const readings = loadReadings(port.vmLoad(id, AVERAGE_SECONDS), config.memoryMiB * 1024 ** 2)
         return { ...readings, ...guestReadings(state.guest), pressurePercent: recent && pressureOf(config, recent) }
       },
