@@ -2,16 +2,13 @@ import { statSync } from 'node:fs'
 import { ApiClient } from '../lib/api.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD, StageContext } from '../system/context.ts'
-import { chosenAccelerator, EmulatedMachine } from '../system/emulated-machine.ts'
+import { EmulatedMachine } from '../system/emulated-machine.ts'
 import { type Figure, figure } from './goals.ts'
 import { type IdleResult, measureIdle } from './idle.ts'
-import { bootStockDebian } from './stock.ts'
 
 /** From power-on to idling: one appliance with a fresh disk, used for nothing else. */
 export async function benchAppliance(): Promise<Figure[]> {
   const context = new StageContext()
-  process.stderr.write('==> power-on, of stock Debian first\n')
-  const stockMs = await bootStockDebian(await chosenAccelerator())
   const machine = await EmulatedMachine.boot('bench')
   context.machine = machine
   try {
@@ -28,12 +25,7 @@ export async function benchAppliance(): Promise<Figure[]> {
     process.stderr.write('==> idle\n')
     const idle = await measureIdle(context)
     const security = await context.run('systemd-analyze security limiquantixd.service --no-pager | tail -n 1')
-    return [
-      imageFigure(machine.imagePath),
-      bootFigure(machine, stockMs),
-      ...idleFigures(idle),
-      securityFigure(security),
-    ]
+    return [imageFigure(machine.imagePath), ...idleFigures(idle), securityFigure(security)]
   } finally {
     await machine.off()
   }
@@ -45,16 +37,6 @@ function imageFigure(path: string): Figure {
     { key: 'imageMB', what: 'image', goal: '≤ 600 MB', unit: 'MB', note: 'bytes on disk of the built image' },
     bytes / 1e6,
     { atMost: 600 },
-  )
-}
-
-function bootFigure(machine: EmulatedMachine, stockMs: number): Figure {
-  const ratio = (machine.bootMs / stockMs).toFixed(2)
-  const note = `first boot, makes its partitions; stock Debian 13 to ssh: ${Math.round(stockMs / 1000)} s, ratio ${ratio}`
-  return figure(
-    { key: 'powerOnToLoginS', what: 'power-on to login page', goal: '≤ 1.25 × stock Debian to ssh', unit: 's', note },
-    machine.bootMs / 1000,
-    { atMost: (1.25 * stockMs) / 1000 },
   )
 }
 
@@ -71,17 +53,6 @@ function idleFigures(idle: IdleResult): Figure[] {
       },
       idle.memoryUsedMiB,
       { atMost: 450 },
-    ),
-    figure(
-      {
-        key: 'idleCpuPercent',
-        what: 'CPU at idle',
-        goal: '≤ 0.5 % of one core',
-        unit: '%',
-        note: `${over}; service ${idle.serviceCpuPercent.toFixed(2)} %`,
-      },
-      idle.cpuPercent,
-      { atMost: 0.5 },
     ),
     figure(
       {

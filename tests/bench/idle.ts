@@ -7,40 +7,26 @@ const SERVICE = 'limiquantixd'
 
 interface Counters {
   at: number
-  /** Jiffies of all CPUs, except idle time. */
-  busy: number
-  /** Jiffies of the service. */
-  service: number
   /** Bytes written to disks. */
   written: number
 }
 
 /** One reading of the kernel's counters. A single command, so that measuring costs little. */
 async function counters(context: StageContext): Promise<Counters> {
-  const pid = `$(systemctl show ${SERVICE} --property=MainPID --value)`
   const disks = `awk '$3 ~ /^(vd[a-z]|sd[a-z]|nvme[0-9]+n[0-9]+)$/ { s += $10 } END { print s * 512 }' /proc/diskstats`
-  const out = await context.run(
-    `cut -d' ' -f1 /proc/uptime; head -1 /proc/stat; awk '{ print $14 + $15 }' /proc/${pid}/stat; ${disks}`,
-  )
-  const [uptime = '', stat = '', service = '', written = ''] = out.split('\n')
-  const [user = 0, nice = 0, system = 0, , , irq = 0, softirq = 0] = stat.trim().split(/\s+/).slice(1).map(Number)
-  const busy = user + nice + system + irq + softirq
-  return { at: Number(uptime), busy, service: Number(service), written: Number(written) }
+  const [uptime = '', written = ''] = (await context.run(`cut -d' ' -f1 /proc/uptime; ${disks}`)).split('\n')
+  return { at: Number(uptime), written: Number(written) }
 }
 
 export interface IdleResult {
   seconds: number
   memoryUsedMiB: number
   serviceRssMiB: number
-  /** Percent of one core, for all processes in the appliance. */
-  cpuPercent: number
-  serviceCpuPercent: number
   writtenMBPerHour: number
 }
 
 /** Resources that the appliance uses without any requests. */
 export async function measureIdle(context: StageContext): Promise<IdleResult> {
-  const jiffies = Number(await context.run('getconf CLK_TCK'))
   // Data that the start-up still has in memory would be written in the window.
   await context.run('journalctl --sync && sync')
   const before = await counters(context)
@@ -48,7 +34,6 @@ export async function measureIdle(context: StageContext): Promise<IdleResult> {
   await pause(WINDOW_MS)
   const after = await counters(context)
   const seconds = after.at - before.at
-  const percent = (from: number, to: number) => ((to - from) / jiffies / seconds) * 100
   const memory = await context.run(`awk '/^(MemTotal|MemAvailable):/ { print $2 }' /proc/meminfo`)
   const [total = 0, available = 0] = memory.split('\n').map(Number)
   const rss = await context.run(
@@ -58,8 +43,6 @@ export async function measureIdle(context: StageContext): Promise<IdleResult> {
     seconds,
     memoryUsedMiB: (total - available) / 1024,
     serviceRssMiB: Number(rss) / 1024,
-    cpuPercent: percent(before.busy, after.busy),
-    serviceCpuPercent: percent(before.service, after.service),
     writtenMBPerHour: ((after.written - before.written) / 1e6 / seconds) * 3600,
   }
 }

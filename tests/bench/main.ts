@@ -15,15 +15,16 @@ import { benchCommandLine } from './command-line.ts'
 import { benchDistantRestore } from './distant-restore.ts'
 import { benchFailover, benchFencing } from './failover.ts'
 import { type Figure, HEADER, row } from './goals.ts'
+import { benchGuestHealth } from './guest-health.ts'
 import { benchIdleHost } from './idle-host.ts'
 import { benchLifecycle } from './lifecycle.ts'
+import { benchLosses } from './losses.ts'
 import { benchManyVms } from './many-vms.ts'
 import { benchMap } from './map.ts'
 import { benchMigrations } from './migrations.ts'
 import { benchNetworks } from './networks.ts'
 import { benchNotifications } from './notifications.ts'
 import { benchOperations } from './operations.ts'
-import { benchPairs } from './pairs.ts'
 import { benchParallelDisks } from './parallel-disks.ts'
 import { benchPermissions } from './permissions.ts'
 import { writeMeasurement } from './readme.ts'
@@ -39,6 +40,7 @@ import { benchThreads } from './threads.ts'
 import { benchTwoHosts } from './two-hosts.ts'
 import { benchUi } from './ui.ts'
 import { benchVsphere } from './vsphere.ts'
+import { benchWalk } from './walk.ts'
 import { benchWrites } from './writes.ts'
 
 /**
@@ -56,12 +58,14 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   ui: benchUi,
   map: benchMap,
   vms: benchManyVms,
+  walk: benchWalk,
+  losses: benchLosses,
+  'guest-health': benchGuestHealth,
   terraform: benchTerraform,
   notifications: benchNotifications,
   assessment: benchAssessment,
   store: benchStore,
   appliance: benchAppliance,
-  starts: benchPairs,
   operations: benchOperations,
   migrations: benchMigrations,
   writes: benchWrites,

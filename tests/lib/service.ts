@@ -50,6 +50,10 @@ export interface SimOptions {
   updateKey?: KeyObject
   /** Runs this release instead of the work tree. */
   release?: Release
+  /** Alerts are checked as seldom as on a real host. */
+  realIntervals?: boolean
+  /** A module that is loaded into the process before the service. */
+  preload?: string
 }
 
 /** The first release has no clusters, and rejects the settings that came with them. */
@@ -118,6 +122,7 @@ export class SimService {
         seed: options.seed ?? 40,
         chaos: options.chaosPercent ?? 0,
         live: options.live ?? false,
+        realIntervals: options.realIntervals,
         rebootMs: options.rebootMs ?? 1_000,
         hosts: options.host ? [options.host] : options.hosts,
       },
@@ -143,7 +148,8 @@ export class SimService {
       mkdirSync(settings.runDir, { recursive: true })
       writeFileSync(config, JSON.stringify(settingsOf(release)))
       const script = await (release === undefined ? currentService() : releasedService(release))
-      const [program = node, ...all] = [...inside, node, script, ...args]
+      const preload = options.preload === undefined ? [] : ['--import', options.preload]
+      const [program = node, ...all] = [...inside, node, ...preload, script, ...args]
       return spawn(program, all, { env, stdio: ['ignore', 'pipe', 'pipe'] })
     }
     const service = new SimService(`https://${address}:${port}`, stateDir, launch, options.host)
