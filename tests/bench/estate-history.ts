@@ -57,9 +57,19 @@ function storeRecords(stateDir: string, { vms }: Subjects): void {
     for (const [index, { id, name }] of vms.entries()) {
       const at = new Date(Date.now() - 28 * DAY_MS * (1 - index / vms.length)).toISOString()
       const task: Task = {
-        ...{ id: newId(), kind: 'vm.start', title: `Start ${name}`, targets: [{ kind: 'vms', id, name }] },
-        ...{ requestor: 'admin', status: 'succeeded', progress: null, cancellable: false, log: [], error: null },
-        ...{ createdAt: at, startedAt: at, endedAt: at },
+        id: newId(),
+        kind: 'vm.start',
+        title: `Start ${name}`,
+        targets: [{ kind: 'vms', id, name }],
+        requestor: 'admin',
+        status: 'succeeded',
+        progress: null,
+        cancellable: false,
+        log: [],
+        error: null,
+        createdAt: at,
+        startedAt: at,
+        endedAt: at,
       }
       tasks.insert(task)
       chains.append('tasks', entryOfTask(task, host))

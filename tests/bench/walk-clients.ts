@@ -29,7 +29,7 @@ async function timeCommands({ api, service }: Estate): Promise<Timed[]> {
   await user.install(await writeLqxPackage(user.home))
   Object.assign(user.env, await lqxVariables(api))
   // As for a user, another command fills the compile cache.
-  await user.run('lqx version')
+  await user.run('lqx host list')
   const { name } = await runningVm(api)
   const commands = [
     ...LISTS.map(kind => `${kind} list`),

@@ -14,8 +14,16 @@ const day = (number: number) => new Date(number * 86_400_000).toISOString()
 const entries = Array.from(
   { length: 95 },
   (_, at): Recorded => ({
-    ...{ id: newId(), at: day(Math.floor(at / 3)), kind: 'audit', status: at % 7 ? 'succeeded' : 'failed', detail: 0 },
-    ...{ sentence: `Number ${at}`, message: null, user: `user-${at % 4}`, host, changes: [] },
+    id: newId(),
+    at: day(Math.floor(at / 3)),
+    kind: 'audit',
+    status: at % 7 ? 'succeeded' : 'failed',
+    detail: 0,
+    sentence: `Number ${at}`,
+    message: null,
+    user: `user-${at % 4}`,
+    host,
+    changes: [],
     objects: [{ kind: 'vms', id: newId(), name: at % 30 ? 'often' : 'seldom' }],
   }),
 )

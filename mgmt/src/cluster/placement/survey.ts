@@ -57,7 +57,12 @@ async function readSurvey({ store, all }: Cluster, { incoming: further, downIds 
 
   let counted = 0
   return {
-    ...{ hosts, vms, pools, guestCpus, zones: await members.zones(), viewsOf },
+    hosts,
+    vms,
+    pools,
+    guestCpus,
+    zones: await members.zones(),
+    viewsOf,
     /** Without the incoming VMs. */
     capacities,
     /** Adds those that it has not counted yet. */

@@ -1,7 +1,6 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Metrics } from '../../core/api/common.schema.ts'
 import type { Core } from '../../core/api/ports.ts'
-import { mapInSlices } from '../../core/lib/in-slices.ts'
+import { mapInSlices, stepwise } from '../../core/lib/in-slices.ts'
 import { FINE_SECONDS, History } from '../../core/metrics/history.ts'
 import { VM_SERIES } from '../../core/metrics/series.rules.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
@@ -77,9 +76,8 @@ export function createSampler(
     trails = longer
     resident = new Map(samples.map(({ id, residentMiB }) => [id, residentMiB ?? resident.get(id)]))
     latest = known
-    const slices = history.adding(Math.round(at / 1000), points)
     // The archive is closed after a stop.
-    while (points.size > 0 && !core.workers.signal.aborted && !slices.next().done) await nextTurn()
+    if (points.size > 0 && !core.workers.signal.aborted) await stepwise(history.adding(Math.round(at / 1000), points))
   }
 
   return {

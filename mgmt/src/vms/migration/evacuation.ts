@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Batch as Placements } from '../../cluster/placement/placement.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
@@ -157,6 +158,8 @@ export function createEvacuation(
       const isAffected = (vm: StoredVm) =>
         vmIds?.includes(vm.id) ?? !['off', 'crashed', 'unknown'].includes(powerOf(vm))
       const judge = async (vm: StoredVm, batch: Placements) => {
+        // All reads of a choice resolve at once, so no other request would be served in between.
+        await nextTurn()
         const options = await optionsOf(vm, batch)
         const isInterrupted = vmIds === undefined && powerOf(vm) !== 'running'
         return isInterrupted ? { ...options, liveProblem: `It is ${powerOf(vm).replace('-', ' ')}.` } : options

@@ -1,5 +1,4 @@
 import type { Batch } from '../../cluster/placement/placement.port.ts'
-import { inSlices } from '../../core/lib/in-slices.ts'
 import { obstaclesTo } from '../obstacles/target.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { EvacuationPreview } from './migration.port.ts'
@@ -78,7 +77,7 @@ export async function previewOfAll(
   const batch: Batch = { planned: [] }
   const filled = new Map<string, number>()
   const all: EvacuationPreview[] = []
-  for await (const vm of inSlices(vms, 1)) {
+  for (const vm of vms) {
     const options = await optionsOf(vm, batch)
     const { preview, target } = previewOf(vm, options, copyDisks ? filled : undefined)
     const obstacles = obstaclesTo(target?.host, options)
