@@ -68,10 +68,13 @@ export function auditStore<Details = never>(
     if (lastRefused !== undefined) pruneRefused.run(lastRefused)
     if ((count.get() ?? 0) <= keepRecords) return
     const totals = new Map<string, number>()
-    for (let after = 0, rows = byCaller.all(after); rows.length > 0; rows = byCaller.all(after)) {
-      for (const { name, count, lastId } of rows) {
+    // It ends with the first slice that is not full, because each step comes with a new record.
+    for (let after = 0, counted = SLICE; counted === SLICE; ) {
+      counted = 0
+      for (const { name, count, lastId } of byCaller.all(after)) {
         totals.set(name, (totals.get(name) ?? 0) + count)
         after = Math.max(after, lastId)
+        counted += count
       }
       if (isLong) yield
     }
