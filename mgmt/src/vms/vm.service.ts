@@ -4,7 +4,6 @@ import { ApiError } from '../core/api/errors.ts'
 import type { MemberPort } from '../core/api/peers.ts'
 import type { Core, Requestor, Service } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
-import { mapInSlices } from '../core/lib/in-slices.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { Vm, VmAction, VmClone, VmCreate, VmMoveDisks, VmPreview, VmUpdate } from '../model/vms/vm.schema.ts'
 import { createVmBackups, type VmBackups } from './backup/index.ts'
@@ -16,6 +15,7 @@ import { createScreenshots } from './console/screenshots.ts'
 import { type SiteGate, withSiteGate } from './context/start-gate.ts'
 import { vmChanges } from './context/vm.changes.ts'
 import { createChecks } from './context/vm.checks.ts'
+import { type VmLists, vmLists } from './context/vm.lists.ts'
 import { RESTORING } from './context/vm.locks.ts'
 import { shownMedia } from './context/vm.media.ts'
 import { BY_THE_SERVICE } from './context/vm.tasks.ts'
@@ -76,7 +76,8 @@ import { viewOfUnreachable } from './vm.view.ts'
 
 /** Use cases of VMs, and the part that other features use. All throw `ApiError` for what the user can correct. */
 export interface VmService
-  extends Service,
+  extends VmLists,
+    Service,
     DeviceService,
     UsagePort,
     GuestPort,
@@ -95,12 +96,6 @@ export interface VmService
   readonly importClaims: Map<string, ImportClaim>
   readonly secureBoot: SecureBootService
   readonly windowsSetup: WindowsSetupService
-  list(): Vm[]
-  /** The same without holding up other requests. */
-  views(): Promise<Vm[]>
-  /** This host's VMs as they are stored; `view` adds their state. Throws `unavailable` until they are read. */
-  records(): StoredVm[]
-  view(record: StoredVm): Vm
   powerOf(record: StoredVm): Vm['state']['power']
   ofUnreachableHost(host: SilentHost): Vm[]
   get(id: string): VmWithRevision
@@ -267,7 +262,6 @@ export function createVmService(
   const windowsSetup = createWindowsSetupService(context)
   const consoles = createConsoleSessions(driver)
   const screenshot = createScreenshots(driver)
-  const ownRecords = () => [...records.all()].filter(core.owns)
   const view = (id: string): VmWithRevision => {
     const record = context.require(id)
     return { vm: context.view(record), revision: record.revision }
@@ -298,7 +292,7 @@ export function createVmService(
       repaired.resolve(repairAll(context, repairVms, backups))
       // Without the hypervisor the repair waits, and the rest of the service does not.
       if (observer.known) await repaired.promise
-      for (const { id } of ownRecords()) await learnDefinition(context, id)
+      for (const { id } of [...records.all()].filter(core.owns)) await learnDefinition(context, id)
       context.follow(context.memory.noteKill)
       sampler.start()
       metricsMoves.start()
@@ -312,10 +306,7 @@ export function createVmService(
       await driver.close()
     },
 
-    list: () => ownRecords().map(context.view),
-    views: () => mapInSlices(ownRecords(), 500, context.view),
-    records: () => [...records.complete()].filter(core.owns),
-    view: context.view,
+    ...vmLists(context),
     powerOf: context.powerOf,
     ofUnreachableHost: host =>
       [...records.all()]
