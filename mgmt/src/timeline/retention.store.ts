@@ -21,7 +21,7 @@ export function retentionStore(
   db: SqlDatabase,
   chains: ChainStore,
   hostId: string,
-  { streams, copied, slice }: Limits = { streams: STREAMS, copied: COPIED, slice: 2_000 },
+  { streams, copied, slice }: Limits = { streams: STREAMS, copied: COPIED, slice: 1_000 },
 ) {
   const firstOf = db.prepare<[string], number | null>('SELECT min(seq) FROM link WHERE chain = ?').pluck()
   const firstSince = db
