@@ -128,7 +128,7 @@ export function createVmRecovery(
   }
   const planAll = async (vms: readonly StoredVm[], failed: NamedHost, options: Options) => {
     const [plans, batch]: [Plan[], Batch] = [[], { planned: [] }]
-    for await (const vm of inSlices(vms, 1)) plans.push(await planOne(vm, failed, options, batch))
+    for await (const vm of inSlices(vms, 20)) plans.push(await planOne(vm, failed, options, batch))
     return plans
   }
 
