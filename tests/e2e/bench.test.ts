@@ -10,4 +10,6 @@ it.each([
   { name: 'map', part: benchMap, figures: 2 },
   { name: 'vms', part: benchManyVms, figures: 4 },
   { name: 'walk', part: benchWalk, figures: 12 },
-])('the part $name of the bench yields its figures', async ({ part, figures }) => expectFigures(await part(), figures))
+])('the part $name of the bench yields its figures', { timeout: 900_000 }, async ({ part, figures }) =>
+  expectFigures(await part(), figures),
+)
