@@ -4,6 +4,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { readConnections, tryShare } from '../../system/disks/smb.ts'
 import { remove, replaceFile } from '../../system/files/files.ts'
 import { spaceByChild } from '../../system/files/space.ts'
+import { readKernelLogSince } from '../../system/systemd/journalctl.ts'
 import { isMounted, mountAt, mountedFrom, unmountAt } from '../../system/systemd/mount-unit.ts'
 import * as rules from './share.rules.ts'
 import type { SmbBackupAccess } from './target.schema.ts'
@@ -28,6 +29,7 @@ export function createShareMounts(runDir: string, signal: AbortSignal) {
       if (!isTest && rejection !== undefined && rejection.until > performance.now()) throw rejection.problem
       const file = join(runDir, `smb-${randomUUID()}`)
       const [device, options] = [rules.shareDevice(share), rules.shareOptions(share, file)]
+      const began = new Date()
       try {
         await replaceFile(file, credentials, 0o600)
         await tryShare(device, options, signal)
@@ -37,8 +39,10 @@ export function createShareMounts(runDir: string, signal: AbortSignal) {
         if (await isMounted(at)) await unmountAt(at)
         await mountAt(at, device, { type: 'cifs', options, signal })
       } catch (error) {
-        const problem = rules.explainShare(error, share, access.user)
-        if (rules.isRejectedLogin(error))
+        const log = rules.needsKernelLog(error) ? await readKernelLogSince(began).catch(() => '') : ''
+        const status = rules.lastStatusIn(log)
+        const problem = rules.explainShare(error, share, access.user, status)
+        if (rules.isRejectedLogin(error, status))
           rejections.set(login, { problem, until: performance.now() + AFTER_REJECTION_MS })
         throw problem
       } finally {

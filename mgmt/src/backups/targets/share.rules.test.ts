@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { credentialsOf, hasExpiredLogin } from './share.rules.ts'
+import {
+  credentialsOf,
+  explainShare,
+  hasExpiredLogin,
+  isRejectedLogin,
+  lastStatusIn,
+  needsKernelLog,
+} from './share.rules.ts'
 import { SmbBackupLocation } from './target.schema.ts'
 
 const stored = (share: string) => {
@@ -45,4 +52,30 @@ it('finds the share whose login has expired, and no other', () => {
     `${number}) ConnectionId: 0x${number}\n\t1) Address: 192.0.2.5 Session Status: 3 ${state}\n\t1) \\\\nas\\${share} Mounts: 1 \n`
   const report = `Servers: \n${connection(1, 'Old', 'password no longer valid')}${connection(2, 'older', '')}`
   expect(['//nas/old/site', '//nas/older'].map(device => hasExpiredLogin(report, device))).toEqual([true, false])
+})
+
+describe('error 5 of a mount', () => {
+  const error = new Error('mount error(5): Input/output error')
+  const outcome = (...statuses: string[]) => {
+    const log = statuses.map(each => `CIFS: Status code returned ${each}\nCIFS: VFS: Send error in SessSetup = -5\n`)
+    const status = lastStatusIn(log.join(''))
+    const { message } = explainShare(error, { server: 'nas', port: undefined, path: ['vms'] }, 'backup', status)
+    return [isRejectedLogin(error, status), message]
+  }
+
+  it('is the only one that needs the log of the kernel', () =>
+    expect([error, 'mount error(13): Permission denied'].map(needsKernelLog)).toEqual([true, false]))
+
+  it.each([
+    ['0xc0000224 STATUS_PASSWORD_MUST_CHANGE', 'password must be changed'],
+    ['0xc0000418 STATUS_NTLM_BLOCKED', 'blocks NTLM'],
+    ['0xc000015b STATUS_LOGON_TYPE_NOT_GRANTED', 'from the network'],
+  ])('is a rejected login after %s', (status, advice) =>
+    expect(outcome('0xc000006d STATUS_LOGON_FAILURE', status)).toEqual([true, expect.stringContaining(advice)]),
+  )
+
+  it('names any other status, and never blames the firewall', () => {
+    expect(outcome('0xc00000e5 STATUS_INTERNAL_ERROR')).toEqual([false, expect.stringContaining('INTERNAL_ERROR')])
+    expect(outcome()).toEqual([false, expect.stringContaining('nas refused the connection. Check that backup')])
+  })
 })

@@ -74,15 +74,31 @@ export function credentialsOf({ user, password }: Login): string {
 
 /** mount.cifs reports the kernel's error number. */
 const errorNumberOf = (cause: unknown) => Number(/mount error\((\d+)\)/.exec(String(cause))?.[1])
-const [ENOENT, EACCES, EOPNOTSUPP, EKEYEXPIRED, EKEYREVOKED] = [2, 13, 95, 127, 128]
+const [ENOENT, EIO, EACCES, EOPNOTSUPP, EKEYEXPIRED, EKEYREVOKED] = [2, 5, 13, 95, 127, 128]
+
+/** The kernel has this one number for most statuses of a server, and names the status only in its log. */
+export const needsKernelLog = (cause: unknown): boolean => errorNumberOf(cause) === EIO
+
+export const lastStatusIn = (kernelLog: string): string | undefined =>
+  [...kernelLog.matchAll(/Status code returned 0x[\da-f]{8} (?:NT_)?(STATUS_\w+)/g)].at(-1)?.[1]
+
+const LOGIN_ADVICE: Record<string, string> = {
+  STATUS_PASSWORD_MUST_CHANGE: 'Its password must be changed first. Set a new one, and edit the target.',
+  STATUS_NTLM_BLOCKED: 'The server or its domain blocks NTLM. Allow NTLMv2 for this server.',
+  STATUS_LOGON_TYPE_NOT_GRANTED: 'Give the account the right to access the server from the network.',
+}
 
 /** Repeating such a login can lock the account. */
-export const isRejectedLogin = (cause: unknown): boolean =>
-  [EACCES, EKEYEXPIRED, EKEYREVOKED].includes(errorNumberOf(cause))
+export const isRejectedLogin = (cause: unknown, status = ''): boolean =>
+  [EACCES, EKEYEXPIRED, EKEYREVOKED].includes(errorNumberOf(cause)) || status in LOGIN_ADVICE
 
-export function explainShare(cause: unknown, { server, path }: Share, user: string): ApiError {
+export function explainShare(cause: unknown, { server, path }: Share, user: string, status = ''): ApiError {
   const known: Record<number, string> = {
     [ENOENT]: `${server} has no share or folder "${path.join('\\')}". Check the name, or create the folder.`,
+    [EIO]:
+      status in LOGIN_ADVICE
+        ? `${server} rejected the login of ${user}. ${LOGIN_ADVICE[status]}`
+        : `${server} refused the connection${status && ` with ${status}`}. Check that ${user} can log in from the network with NTLMv2 and needs no new password, and read the log of the server.`,
     [EACCES]: `${server} rejected the login of ${user}. Check the password, the domain, and the permissions of the share.`,
     [EOPNOTSUPP]: `${server} does not offer SMB 3. Enable it on the server.`,
     [EKEYEXPIRED]: `The password or the account of ${user} has expired. Renew it, and edit the target.`,

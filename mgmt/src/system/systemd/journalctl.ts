@@ -140,3 +140,8 @@ export async function readKernelLog(): Promise<string> {
   const args = ['--no-pager', '--quiet', '--dmesg', '--output=cat', '--lines=+20000']
   return (await exec('journalctl', args, { timeoutMs: 120_000 })).stdout
 }
+
+export async function readKernelLogSince(time: Date): Promise<string> {
+  const args = ['--no-pager', '--quiet', '--dmesg', '--output=cat', `--since=@${(time.getTime() / 1000).toFixed(3)}`]
+  return (await exec('journalctl', args, { timeoutMs: 10_000 })).stdout
+}
