@@ -23,7 +23,8 @@ export function createEnforcer(context: PlanContext, store: HolderStore, mayRun:
   const watched = new Set<string>()
   const shown = new Map<string, { identity: string; lock: Lock }>()
 
-  const ownVmsOf = (identity: string) => store.vmsOf(identity).filter(vm => core.owns(vm) && vm.phase !== 'creating')
+  /** A lock that was placed during a deletion would outlive the VM, and refuse its return from the recycle bin. */
+  const ownVmsOf = (identity: string) => store.vmsOf(identity).filter(vm => core.owns(vm) && vm.phase === 'ready')
 
   const setLock = (vmId: string, identity: string, lock: Lock | undefined) => {
     if (shown.get(vmId)?.lock === lock) return
@@ -85,7 +86,7 @@ export function createEnforcer(context: PlanContext, store: HolderStore, mayRun:
   const enforce = async (identity: string, { signal, again }: RunContext) => {
     await vms.whenKnown()
     const holding = await show(identity)
-    const own = ownVmsOf(identity).filter(({ phase }) => phase === 'ready')
+    const own = ownVmsOf(identity)
     if (holding === undefined || own.length === 0 || !watched.has(identity)) return
     if (holding.siteId !== null) return await oneByOne(own, vm => isolate(vm, holding))
     if (holding.handover !== null) return
