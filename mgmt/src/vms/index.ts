@@ -45,6 +45,7 @@ export function vmsFeature(
     peers: () => ports.peers,
     repositories: () => ports.repositories,
     standbyOf: volumeId => ports.recovery.standbyOf(volumeId),
+    returningVms: name => ports.recovery.returningVms(name),
     isSuperseded: () => ports.cluster.isSuperseded(),
     siteGate: () => ports.recovery,
   })

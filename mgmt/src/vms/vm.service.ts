@@ -12,6 +12,7 @@ import { cloneTo } from './clones/vm.clone-elsewhere.ts'
 import { frozenCopier } from './clones/vm.copy-frozen.ts'
 import { type ConsoleSessions, createConsoleSessions } from './console/console-sessions.ts'
 import { createScreenshots } from './console/screenshots.ts'
+import type { ReturningVms } from './context/returning-vms.ts'
 import { type SiteGate, withSiteGate } from './context/start-gate.ts'
 import { vmChanges } from './context/vm.changes.ts'
 import { createChecks } from './context/vm.checks.ts'
@@ -156,6 +157,7 @@ export interface VmServiceOptions {
   peers?: () => MemberPort
   repositories?: (() => RepositoryPort) | undefined
   standbyOf?: VolumeHolders['holderOf']
+  returningVms?: ReturningVms
   isSuperseded?: () => Promise<boolean>
   siteGate?: () => SiteGate
 }
@@ -184,7 +186,8 @@ export function createVmService(
   const sampler = createSampler(driver, core, anyRuns, configOf, ports.storage)
   const metricsMoves = createMetricsMoves(core, records, sampler, () => options.peers?.())
   const { storage, networks, hosts, maintenance, placement, protection, peers } = ports
-  const folders = createFolderService(core, options.peers ?? standalone, (id, change) =>
+  const { returningVms = async () => [] } = options
+  const folders = createFolderService(core, options.peers ?? standalone, returningVms, (id, change) =>
     updateVm(context, context.require(id), change, context.require(id).revision, BY_THE_SERVICE),
   )
   const importClaims = new Map<string, ImportClaim>()
@@ -195,7 +198,16 @@ export function createVmService(
   const runningIds = () => [...records.all()].map(({ id }) => id).filter(id => observer.get(id)?.power === 'running')
   const notifyUpdated = (id: string) => core.events.resource('vms', id, 'updated')
   const reports = createGuestReports(core.workers, driver, { agentOf, runningIds, notifyUpdated })
-  const checks = createChecks(records, storage, networks, hosts, folders, maintenance, { holderOf }, reports)
+  const checks = createChecks(
+    records,
+    storage,
+    networks,
+    hosts,
+    folders,
+    maintenance,
+    { holderOf, returningVms },
+    reports,
+  )
   const { isSuperseded = async () => false } = options
   const around = { placement, protection, isSuperseded, claims: storage.claims }
   const gateContext = { ...around, core, records, driver, snapshotsOf: snapshotStore.ofVm }

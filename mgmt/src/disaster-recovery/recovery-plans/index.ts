@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import type { FeatureContext } from '../../feature.ts'
 import { screenshotsIn } from '../../system/files/screenshots.ts'
 import type { ReplicationPort } from '../replication/replication.port.ts'
+import { returningVms } from '../standby/returning.ts'
 import type { StandbyContext } from '../standby/standby.context.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
 import { serveDryRuns } from './dry-run.ts'
@@ -68,6 +69,7 @@ export function recoveryPlansFeature(
       ...source,
       withReadiness: plans.withReadiness,
       standbyOf: context.standbys.holderOf,
+      returningVms: (name?: string) => returningVms(context, name),
       problems: async () => [...(await plans.problems()), ...(await holders.problems())],
     },
     routes: [

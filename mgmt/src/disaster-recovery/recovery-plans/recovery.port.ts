@@ -1,5 +1,5 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
-import type { SiteGate, StoredVm } from '../../vms/recoverable/recoverable.port.ts'
+import type { ReturningVm, SiteGate, StoredVm } from '../../vms/recoverable/recoverable.port.ts'
 import type { StoredStandby } from '../standby/standby.kind.ts'
 import type { StandbyVm } from '../standby/standby.schema.ts'
 import type { Lock } from './holder/holder.rules.ts'
@@ -19,6 +19,7 @@ export interface HolderPort {
 export interface RecoveryPort extends SiteGate, HolderPort {
   /** The standby VM that a volume belongs to. */
   standbyOf(volumeId: string): ResourceRef | undefined
+  returningVms(name?: string): Promise<ReturningVm[]>
   /** Adds the last dry run of its failover. That is repeated after a minute or, with `isExact`, after any change. */
   withReadiness(standby: StandbyVm, isExact: boolean): Promise<StandbyVm>
   /** Throws unless that site has taken the VM over, and may turn it into its replica. */

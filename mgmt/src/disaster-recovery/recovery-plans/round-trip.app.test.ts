@@ -111,3 +111,33 @@ it('a failover and its failback bring back every setting', async () => {
   await done(hq, '/standby-vms/full/actions/fail-over', { start: false, keepPoints: false })
   expect(differingPaths(before, (await stored(hq, 'full')).config)).toEqual(['generationId'])
 })
+
+it('a VM that is replicated back keeps its name and its folder at home', async () => {
+  const { hq, dr } = sites
+  await sites.protect('shop', 'shop')
+  const { id: folderId } = await post(hq, '/folders', { name: 'Shops' })
+  await hq.api.send('PATCH', '/vms/shop', { folderId })
+  await hq.api.createVm({ name: 'other', memoryMiB: 256 })
+  await done(dr, action('shop'), { type: 'planned' })
+  await done(dr, action('shop', 'reverse'), { confirmed: true })
+  expect(sites.statesOf('shop')).toEqual(['absent', 'running'])
+
+  const refused = [
+    await hq.api.send('POST', '/vms', { name: 'Shop' }),
+    await hq.api.send('POST', '/vms?dryRun=true', { name: 'shop' }),
+    await hq.api.send('PATCH', '/vms/other', { name: 'shop' }),
+    await hq.api.send('DELETE', `/folders/${folderId}?moveContents=true`),
+  ]
+  expect(refused.map(each => each.json())).toMatchObject(
+    ['name_taken', 'name_taken', 'name_taken', 'in_use'].map(code => ({
+      code,
+      message: expect.stringContaining('with its failback'),
+    })),
+  )
+  const { id: projectId } = await post(hq, '/projects', { name: 'acme' })
+  await done(hq, '/vms', { name: 'shop', memoryMiB: 256, projectId })
+
+  await done(hq, action('shop'), { type: 'planned' })
+  const { items } = await hq.api.get(`/vms?folderId=${folderId}`)
+  expect(items).toMatchObject([{ name: 'shop', state: { power: 'running' } }])
+})

@@ -138,6 +138,7 @@ export async function planVm(
   checks.host(hostId)
   await refuseTakenIdentity(context, manifest)
   checks.name({ name, projectId })
+  await checks.unreservedName({ id, name, projectId })
 
   const entries = entriesOf(
     context,

@@ -16,6 +16,7 @@ import type { FolderService } from '../folders/folder.service.ts'
 import type { GuestReports } from '../guest/reports.ts'
 import { whyNoHugePages } from '../hardware/hardware.rules.ts'
 import type { VmRecords } from '../vm.store.ts'
+import { type ReturningVms, refuseReservedName } from './returning-vms.ts'
 import { staticAddressCheck } from './static-addresses.ts'
 import { refuseHeld, type VolumeHolders } from './volume-holders.ts'
 
@@ -54,6 +55,8 @@ export interface Checks {
   folder(folderId: string): Promise<void>
   /** For dry runs; the store enforces unique names when it writes. Throws `name_taken`. */
   name(vm: InProject & { name: string; id?: string }): void
+  /** No VM is going to fail back under this name. Throws `name_taken`. */
+  unreservedName(vm: InProject & { name: string; id?: string }): Promise<void>
   /** The volume exists, is ready, and is not used by a VM. */
   volume(volumeId: string): Promise<void>
 }
@@ -66,7 +69,7 @@ export function createChecks(
   hosts: HostPort & PlatformPort,
   folders: Pick<FolderService, 'get'>,
   maintenance: MaintenancePort,
-  holders: VolumeHolders,
+  holders: VolumeHolders & { returningVms: ReturningVms },
   reports: Pick<GuestReports, 'of'>,
 ): Checks {
   /** A missing resource is an error in the request, not a 404. */
@@ -141,6 +144,7 @@ export function createChecks(
           details: { name },
         })
     },
+    unreservedName: vm => refuseReservedName(holders.returningVms, vm),
     mac(mac, more) {
       const owner = [...records.complete()].find(vm => vm.config.nics.some(nic => nic.mac === mac))
       if (owner !== undefined)

@@ -8,6 +8,7 @@ import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import { folderKind } from '../../model/folders/folder.kind.ts'
 import { withDescendants, withParents } from '../../model/folders/folder.rules.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
+import { type ReturningVms, refuseReservedFolder } from '../context/returning-vms.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 export type FolderService = ReturnType<typeof createFolderService>
@@ -15,6 +16,7 @@ export type FolderService = ReturnType<typeof createFolderService>
 export function createFolderService(
   core: ResourceCore,
   members: () => MemberPort,
+  returningVms: ReturningVms,
   updateOwnVm: (id: string, change: { folderId: string | null }) => Promise<unknown>,
 ) {
   const all = readKind(core.store, folderKind)
@@ -38,14 +40,15 @@ export function createFolderService(
   }
 
   /** Unless something selects the folder itself, moving its contents up changes no selection, also if it ends halfway. */
-  const remove = async (id: string, movesContents: boolean, { isMember }: Requestor) => {
+  const remove = async (id: string, movesContents: boolean, by: Requestor) => {
     const { name, config } = await service.store.require(id)
     const selectors = await weakReferrers(core.store, folderKind, id)
-    if (selectors.length > 0 && isMember) {
+    if (selectors.length > 0 && by.isMember) {
       const advice = 'Ask an administrator to remove it there first.'
       throw new ApiError('in_use', `"${name}" is used by a backup job, a schedule or a grant. ${advice}`)
     }
     if (selectors.length > 0) throw inUse(name, selectors)
+    await refuseReservedFolder(returningVms, { id, name }, by)
     if (movesContents) {
       const { parentId } = config
       const folders = await tree()

@@ -134,6 +134,7 @@ export async function previewVm(context: Context & StartCheckContext, request: V
   const { storage } = context.tools
   const { hostId, config } = await newConfig(forPreview(context), wanted)
   context.checks.name(wanted)
+  await context.checks.unreservedName(wanted)
   if (wanted.start) {
     const planned = (await hasSharedDisks(context, wanted)) ? config : { ...config, restartElsewhere: false }
     await checkStart(
@@ -215,6 +216,7 @@ export async function buildVm(
 ): Promise<{ task: Task; vmId: string }> {
   const { core, records, observer } = context
   const record = { ...fields, id: fields.id ?? newId(), phase: 'creating' } as const
+  await context.checks.unreservedName(record)
   const steps = sourceId ? [together, joiningGroupsOf(core, sourceId, record)] : [together]
   const vm = await records.create(record, { together: allOf(steps) })
   core.events.resource('vms', vm.id, 'created')

@@ -138,6 +138,7 @@ async function checkedChanges(context: Context, record: StoredVm, update: VmUpda
   if (changed.has('firmware') || changed.has('bootOrder')) context.checks.disks(config, config.disks.map(busOf))
   if (changed.has('cdromImageId') && config.cdromImageId !== null) await context.checks.iso(config.cdromImageId)
   if (changed.has('driversImageId') && config.driversImageId) await context.checks.iso(config.driversImageId)
+  if (changes.name !== record.name) await context.checks.unreservedName({ ...record, name: changes.name })
   if (changed.has('folderId') && config.folderId) await context.checks.folder(config.folderId)
   if (changed.has('tags'))
     for (const { networkId } of config.nics) await context.checks.network(networkId, candidateOf({ ...record, config }))

@@ -11,6 +11,7 @@ import type { Contents, Manifest } from '../backup/contents.rules.ts'
 import type { BackupDriver, Capture, Changes } from '../backup/driver/backup.driver.ts'
 import type { FormerAddresses, VmListing } from '../backup/origin.schema.ts'
 import type { Exported } from '../backup/restore/exports.ts'
+import type { ReturningVm } from '../context/returning-vms.ts'
 import type { SiteGate } from '../context/start-gate.ts'
 import type { VolumeDisk } from '../context/vm.disks.ts'
 import type { VmLocks } from '../context/vm.locks.ts'
@@ -23,7 +24,7 @@ import type { StoredVm } from '../vm.store.ts'
 
 /** All that standby VMs, replication and recovery plans need of VMs. */
 
-export type { Caller, Changes, Checkpoint, SiteGate, StoredVm, VolumeDisk }
+export type { Caller, Changes, Checkpoint, ReturningVm, SiteGate, StoredVm, VolumeDisk }
 
 export interface RecoverableVmPort {
   find(id: string): StoredVm | undefined

@@ -67,6 +67,7 @@ export async function planNewVm(
     config: await settingsToCopy(core.store, { projectId, config: stored.config }, original, by),
   }
   checks.name({ name, projectId })
+  await checks.unreservedName({ id: stored.id, name, projectId })
   refuseTemplateStart(contents.config, wanted)
   const biosUuid = contents.config.biosUuid ?? contents.id
   const source = [...records.complete()].find(vm => vm.id === contents.id || vm.config.biosUuid === biosUuid)
