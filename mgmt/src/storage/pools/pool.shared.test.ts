@@ -90,9 +90,9 @@ it('what is in a pool that was removed while it was offline is listed again on r
   s.server.owner = new ApiError('in_use', 'The directory belongs to another installation.')
   await expect(s.recover(poolId)).rejects.toThrow('another installation')
   s.server.owner = undefined
-  for (const log of ['Recovered', 'Nothing to recover']) {
+  for (const said of [['Recovered', 'Recovered'], ['Nothing to recover']]) {
     const task = await s.recover(poolId)
-    expect([task.error, JSON.stringify(task.log)]).toEqual([null, expect.stringContaining(log)])
+    expect([task.error, JSON.stringify(task.log).match(/Recovered|Nothing to recover/g)]).toEqual([null, said])
     const all = [...(await volumes.list({})), ...(await images.list())]
     expect(all.map(({ id, config }) => [id, config.poolId])).toEqual([made.volumeId, imageId].map(id => [id, poolId]))
   }

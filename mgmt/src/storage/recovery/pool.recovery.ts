@@ -54,26 +54,24 @@ export function createPoolRecovery(context: StorageContext, types: PoolTypes, pe
       // The order matters: files, then the hosts that may have created them, then the records.
       const volumes = await driver.findVolumes()
       const images = hasFiles(driver) ? await driver.listImageIds() : []
-      task.log(`Found ${volumes.length} volumes and ${images.length} images in the pool`)
       const elsewhere = await contentsElsewhere()
       // A host that has left the cluster since the first check was not asked.
       await requireOwn()
       await context.claims.takeAbandoned(id, [core.hostId, ...(peers?.hostIds() ?? [])])
-      const unknown = volumes.filter(volume => !elsewhere.has(volume.id))
+      const [knownVolumes, knownImages] = [new Set(await records.volumes.ids()), new Set(await records.images.ids())]
+      const unlistedVolumes = volumes.filter(volume => !elsewhere.has(volume.id) && !knownVolumes.has(volume.id))
+      const unlistedImages = images.filter(image => !elsewhere.has(image) && !knownImages.has(image))
+      if (unlistedVolumes.length + unlistedImages.length === 0)
+        return task.log('Nothing to recover: all volumes and images in the pool are listed')
       const kept = [
-        ...(await recoverVolumes(context, pool, unknown, task)),
-        ...(await recoverImages(
-          context,
-          pool,
-          images.filter(image => !elsewhere.has(image)),
-          task,
-        )),
+        ...(await recoverVolumes(context, pool, unlistedVolumes, task)),
+        ...(await recoverImages(context, pool, unlistedImages, task)),
       ]
-      if (kept.length === 0) return task.log('Nothing to recover')
+      if (kept.length === 0) return
       for (const problem of kept) task.log(problem)
       throw new ApiError(
         'verification_failed',
-        `${kept.length} files in the pool cannot be used, and were left in place. See the task log for details.`,
+        'Files in the pool that cannot be used were left in place. The task log lists them.',
       )
     })
   }
