@@ -6,8 +6,8 @@ import { smartReport } from '../../system/disks/smartctl.ts'
 import { wipe } from '../../system/disks/wipefs.ts'
 import { labelUnmounted, readXfsLabel } from '../../system/disks/xfs-label.ts'
 import type { DiskDriver } from './disk.driver.ts'
-import { isSeenByOthers } from './disk.rules.ts'
 import { isPoolLabel, POOL_LABEL } from './pool-owner.rules.ts'
+import { isSeenByOthers } from './transport.rules.ts'
 
 /** Asking a disk can wake it: reports are reused for a while. */
 const HEALTH_AGE_MS = 10 * 60_000

@@ -9,6 +9,7 @@ import {
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { HostDisk } from './disk.schema.ts'
+import { isSeenByOthers } from './transport.rules.ts'
 
 /** Disks by their persistent names, and whether they can be used. Pure. */
 
@@ -21,11 +22,6 @@ export interface PoolOnDisks {
   /** Pools of this host. Disks of other hosts' pools are visible too if they are on shared storage. */
   isOwn: boolean
 }
-
-/** Several hosts can be connected to the same disk, for example to those of a SAS storage system. */
-const SHARED: readonly string[] = ['iscsi', 'nvme-tcp', 'fc', 'fcoe', 'sas']
-
-export const isSeenByOthers = ({ transport }: Disk): boolean => SHARED.includes(transport ?? '')
 
 const baseName = (path: string) => path.slice(path.lastIndexOf('/') + 1)
 /** Links without useful names, or that several devices share. */

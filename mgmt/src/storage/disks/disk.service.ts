@@ -9,9 +9,10 @@ import { mirrorIn } from '../mirrors/mirror.rules.ts'
 import type { PoolPort } from '../storage.port.ts'
 import type { DiskDriver } from './disk.driver.ts'
 import type { DiskPort } from './disk.port.ts'
-import { contentsOf, type Disk, idOf, isSeenByOthers, partnersOf, requireUnused, userOf } from './disk.rules.ts'
+import { contentsOf, type Disk, idOf, partnersOf, requireUnused, userOf } from './disk.rules.ts'
 import type { HostDisk, ReleaseDisk, WipeDisk } from './disk.schema.ts'
 import { isOfOtherHost, ownerBy } from './pool-owner.rules.ts'
+import { isSeenByOthers } from './transport.rules.ts'
 
 export interface DiskService extends DiskPort {
   /** Erases an unused disk. Throws `not_found`, `in_use`, and `invalid_request` without the confirmation. */

@@ -10,7 +10,7 @@ import { isReachable } from '../../system/disks/reachable.ts'
 import { waitForUdev } from '../../system/disks/udevadm.ts'
 import { wipe } from '../../system/disks/wipefs.ts'
 import { isSame, linkTarget, makeDirectory, move, remove, unfinished } from '../../system/files/files.ts'
-import { isSeenByOthers } from '../disks/disk.rules.ts'
+import { isSeenByOthers } from '../disks/transport.rules.ts'
 import { oncePerSize } from '../types/disk-growth.ts'
 import type { EncryptionDriver, LuksDisk } from './encryption.driver.ts'
 

@@ -2,7 +2,8 @@ import { ApiError } from '../../core/api/errors.ts'
 import { formatSize } from '../../core/lib/size.ts'
 import type { MirrorArray } from '../../host/mirror/array.rules.ts'
 import { rebuildOf, stateOf } from '../../host/mirror/mirror.rules.ts'
-import { type Disk, isSeenByOthers } from '../disks/disk.rules.ts'
+import type { Disk } from '../disks/disk.rules.ts'
+import { canBeMirrored } from '../disks/transport.rules.ts'
 import { MirroredPool, type PoolMirror } from './mirror.schema.ts'
 
 /** Names, sizes and states of the mirrors of a pool. Each pair of disks is one, and they are numbered from 0. */
@@ -37,8 +38,7 @@ export function mirrorIn({ arrayUuid, label }: MirrorName): { pool: MirroredPool
 const invalid = (message: string) => new ApiError('invalid_request', message)
 
 function refuseUnsuitable(disk: Disk, partner: Pick<Disk, 'path' | 'sectorBytes'> | undefined): void {
-  // Other hosts could assemble it too.
-  if (isSeenByOthers(disk) && disk.transport !== 'sas')
+  if (!canBeMirrored(disk))
     throw invalid(`${disk.path} is a SAN disk. Mirror it on the storage system, or choose local disks.`)
   if (partner !== undefined && partner.sectorBytes !== disk.sectorBytes)
     throw invalid(`${disk.path} and ${partner.path} have different sector sizes, and cannot be in one mirrored pool.`)

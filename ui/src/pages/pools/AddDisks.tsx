@@ -23,7 +23,8 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
   const [passphrase, setPassphrase] = useState(hasPassphrase(pool) ? '' : undefined)
   const current = useQuery({ ...queries.poolCluster(pool.id), enabled: isCluster(pool) })
   const mixing = useMixedDisks(isCluster(pool) ? [{ hostId, disks: chosen }] : [], current.data?.disks)
-  const isUnpaired = isMirrored(pool.config.source) && chosen.length % 2 === 1
+  const hasMirrors = isMirrored(pool.config.source)
+  const isUnpaired = hasMirrors && chosen.length % 2 === 1
   const lacking =
     chosen.length === 0 ? 'Choose a disk' : isUnpaired ? 'Choose disks in pairs: the pool is mirrored' : null
   const add = useAction({
@@ -41,7 +42,9 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
       description={
         isCluster(pool)
           ? 'The pool grows while VMs are running, and rebalances its data across all disks.'
-          : 'The pool grows by their size, even while VMs are running. Disks cannot be removed later, and the pool needs all of them.'
+          : hasMirrors
+            ? 'The disks form pairs in the order in which you select them. The pool grows by the smaller disk of each pair, even while VMs are running. Disks cannot be removed later.'
+            : 'The pool grows by their size, even while VMs are running. Disks cannot be removed later, and the pool needs all of them.'
       }
       action="Add"
       reason={lacking ?? (passphrase === '' ? 'Enter the passphrase' : mixing.reason)}
@@ -62,7 +65,7 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
           />
         </Field>
       )}
-      <BlankDisks hostId={hostId} chosen={chosen} onChange={setChosen} />
+      <BlankDisks hostId={hostId} forMirrors={hasMirrors} chosen={chosen} onChange={setChosen} />
       {mixing.field}
       {passphrase !== undefined && (
         <PassphraseField

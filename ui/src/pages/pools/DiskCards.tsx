@@ -1,6 +1,6 @@
 import type { HostDisk } from '../../../../mgmt/api-types.ts'
 import { RadioCards } from '../../ui/RadioCards.tsx'
-import { formatBytes } from '../../util/units.ts'
+import { describeChoice } from './disk-choice.ts'
 
 /** Chooses one of several disks, by its id. */
 export function DiskCards(props: { disks: readonly HostDisk[]; value: string | null; onChange(id: string): void }) {
@@ -11,18 +11,10 @@ export function DiskCards(props: { disks: readonly HostDisk[]; value: string | n
       columns={1}
       value={value}
       onChange={onChange}
-      cards={disks.map(disk => ({
-        value: disk.id,
-        label: `${disk.model || disk.path}, ${formatBytes(disk.sizeBytes)}`,
-        description: [
-          ...[disk.path, disk.serial, disk.health === 'failing' && 'SMART status: failing'],
-          disk.formerPool && 'contains a pool: its volumes and images are kept',
-          disk.formerMirroredPool && 'contains a mirrored pool: its volumes and images are kept',
-          disk.formerEncryptedPool && 'contains an encrypted pool: its volumes and images are kept',
-        ]
-          .filter(Boolean)
-          .join(', '),
-      }))}
+      cards={disks.map(disk => {
+        const { label, details } = describeChoice(disk)
+        return { value: disk.id, label, description: details }
+      })}
     />
   )
 }

@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { canBeMirrored } from '../../../../mgmt/src/storage/disks/transport.rules.ts'
 import { queries } from '../../api/queries.ts'
 import { TextLink } from '../../components/Link.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
@@ -8,10 +9,10 @@ import { Notice } from '../../ui/Notice.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { Skeleton } from '../../ui/Skeleton.tsx'
 import { paths } from '../../util/paths.ts'
-import { formatBytes } from '../../util/units.ts'
 import { isBlankDisk } from '../hosts/disks/disk-view.ts'
 import { ClaimedDisk } from './ClaimedDisk.tsx'
 import { DiskCards } from './DiskCards.tsx'
+import { describeChoice } from './disk-choice.ts'
 import { formerPools } from './encryption.ts'
 import type { SourceFieldsProps } from './pool-forms.ts'
 
@@ -30,7 +31,7 @@ export function DiskFields({ hostId, onChange }: SourceFieldsProps) {
         const usable = disks.filter(
           disk => isBlankDisk(disk) || disk.formerPool !== null || former.some(pool => pool.disks[0] === disk),
         )
-        const blank = disks.filter(isBlankDisk)
+        const blank = disks.filter(isBlankDisk).filter(canBeMirrored)
         const partners = blank.some(({ id }) => id === chosen) ? blank.filter(({ id }) => id !== chosen) : []
         const choose = (disk: string, mirrorDisk: string) => {
           setChosen(disk)
@@ -56,7 +57,7 @@ export function DiskFields({ hostId, onChange }: SourceFieldsProps) {
                     { value: NONE, label: 'No mirror' },
                     ...partners.map(disk => ({
                       value: disk.id,
-                      label: `${disk.path}: ${disk.model}, ${formatBytes(disk.sizeBytes)}`,
+                      label: `${describeChoice(disk).label}, ${describeChoice(disk).details}`,
                     })),
                   ]}
                   value={partner || NONE}

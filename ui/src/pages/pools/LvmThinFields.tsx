@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { canBeMirrored } from '../../../../mgmt/src/storage/disks/transport.rules.ts'
 import { queries } from '../../api/queries.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
@@ -14,11 +15,13 @@ export function LvmThinFields({ hostId, onChange }: SourceFieldsProps) {
   const [place, setPlace] = useState<'disks' | 'group' | 'former'>('disks')
   const [disks, setDisks] = useState<string[]>([])
   const [isMirrored, setMirrored] = useState(false)
-  const former = formerPools(useQuery(queries.disks(hostId)).data ?? [], 'lvm-thin')
+  const all = useQuery(queries.disks(hostId)).data ?? []
+  const former = formerPools(all, 'lvm-thin')
   const label = former.some(({ source }) => 'mirrored' in source)
     ? 'Existing, mirrored or encrypted'
     : 'Existing, encrypted'
-  const choose = (chosen: string[], mirrored: boolean) => {
+  const choose = (ids: string[], mirrored: boolean) => {
+    const chosen = ids.filter(id => !mirrored || all.some(disk => disk.id === id && canBeMirrored(disk)))
     setDisks(chosen)
     setMirrored(mirrored)
     const isComplete = chosen.length > 0 && !(mirrored && chosen.length % 2 === 1)
@@ -44,7 +47,12 @@ export function LvmThinFields({ hostId, onChange }: SourceFieldsProps) {
       />
       {place === 'disks' && (
         <>
-          <BlankDisks hostId={hostId} chosen={disks} onChange={chosen => choose(chosen, isMirrored)} />
+          <BlankDisks
+            hostId={hostId}
+            forMirrors={isMirrored}
+            chosen={disks}
+            onChange={chosen => choose(chosen, isMirrored)}
+          />
           <Checkbox
             label="Mirror"
             hint="The disks form pairs in the order in which you select them, and one of each pair can fail. This cannot be changed later."

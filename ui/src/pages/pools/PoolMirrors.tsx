@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Pool } from '../../../../mgmt/api-types.ts'
+import { canBeMirrored } from '../../../../mgmt/src/storage/disks/transport.rules.ts'
 import { queries } from '../../api/queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { TextLink } from '../../components/Link.tsx'
@@ -56,7 +57,7 @@ export function ReplaceDisk({ pool, onClose }: { pool: Pool; onClose: () => void
   const working = mirrors.flatMap(({ members }) => members.flatMap(each => (each.status === 'failed' ? [] : each.path)))
   const candidates = useQuery(queries.disks(hostId)).data?.filter(disk => {
     const isDropped = (disk.usedBy?.pool?.id ?? disk.formerMirroredPool?.id) === pool.id && !working.includes(disk.path)
-    return (isDropped || isBlankDisk(disk)) && disk.sizeBytes >= neededBytes
+    return (isDropped || isBlankDisk(disk)) && canBeMirrored(disk) && disk.sizeBytes >= neededBytes
   })
   const replace = useAction({
     title: `Replace a disk of ${pool.name}`,

@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { isSeenByOthers } from '../../../../mgmt/src/storage/disks/transport.rules.ts'
 import { queries } from '../../api/queries.ts'
 import { TextLink } from '../../components/Link.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
@@ -7,7 +8,7 @@ import { Notice } from '../../ui/Notice.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Skeleton } from '../../ui/Skeleton.tsx'
 import { paths } from '../../util/paths.ts'
-import { isBlankDisk, isOfStorageSystem } from '../hosts/disks/disk-view.ts'
+import { isBlankDisk } from '../hosts/disks/disk-view.ts'
 import { DiskCards } from './DiskCards.tsx'
 import { formerPools } from './encryption.ts'
 import { FormerPools } from './FormerPools.tsx'
@@ -22,7 +23,7 @@ function BlankDisk({ hostId, onChange }: Pick<SourceFieldsProps, 'hostId' | 'onC
   return (
     <QueryState query={query} what="the disks" loading={<Skeleton className="h-16" />}>
       {disks => {
-        const usable = disks.filter(disk => isOfStorageSystem(disk) && isBlankDisk(disk))
+        const usable = disks.filter(disk => isSeenByOthers(disk) && isBlankDisk(disk))
         if (usable.length === 0)
           return (
             <Notice tone="info" title="This host sees no blank shared disk">

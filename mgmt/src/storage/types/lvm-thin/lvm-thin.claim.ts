@@ -1,7 +1,8 @@
 import { hostname } from 'node:os'
 import { ApiError } from '../../../core/api/errors.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
-import { type Disk, isSeenByOthers } from '../../disks/disk.rules.ts'
+import type { Disk } from '../../disks/disk.rules.ts'
+import { isSeenByOthers } from '../../disks/transport.rules.ts'
 import type { PoolRef } from '../pool.types.ts'
 import { hostTag, hostTagIn, ownersIn, tagsOfOtherHosts } from './lvm-thin.rules.ts'
 

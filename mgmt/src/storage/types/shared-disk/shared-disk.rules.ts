@@ -1,6 +1,7 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Claim, Holder } from '../../claims/claim.rules.ts'
-import { type Disk, isSeenByOthers } from '../../disks/disk.rules.ts'
+import type { Disk } from '../../disks/disk.rules.ts'
+import { isSeenByOthers } from '../../disks/transport.rules.ts'
 import { hostTag, ownersIn, partOf, placeOf } from '../lvm-thin/lvm-thin.rules.ts'
 import type { SharedDiskSource } from './source.schema.ts'
 

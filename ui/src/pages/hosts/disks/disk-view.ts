@@ -3,10 +3,6 @@ import type { HostDisk } from '../../../../../mgmt/api-types.ts'
 /** Whether a pool can be created on it. */
 export const isBlankDisk = ({ contents, usedBy }: HostDisk): boolean => contents === null && usedBy === null
 
-const STORAGE_SYSTEMS: readonly string[] = ['iscsi', 'nvme-tcp', 'fc', 'fcoe', 'sas']
-/** Whether several hosts can be connected to it. */
-export const isOfStorageSystem = ({ transport }: HostDisk): boolean => STORAGE_SYSTEMS.includes(transport ?? '')
-
 /** What uses a disk, or else its contents. */
 export function describeUse(disk: HostDisk): string {
   const { contents, formerPool, formerEncryptedPool, formerMirroredPool, poolOwner, usedBy } = disk
