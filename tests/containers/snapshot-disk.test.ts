@@ -53,7 +53,7 @@ function snapshotDisk(context: StageContext): void {
     await page.getByRole('button', { name: 'Clone a disk from tuesday' }).click()
     const dialog = page.getByRole('dialog', { name: 'Clone a disk from tuesday' })
     await dialog.getByLabel('Disk', { exact: true }).selectOption({ index: 1 })
-    await expect.poll(() => dialog.getByLabel('Size').inputValue()).toBe('3')
+    await expect.poll(() => dialog.getByLabel('Name').inputValue()).toBe('db-disk-2-clone')
     await dialog.getByLabel('Name').fill('newer')
     await context.visitor.screenshot('clone a disk from a snapshot')
     await dialog.getByRole('button', { name: 'Clone', exact: true }).click()

@@ -1,4 +1,5 @@
 import { ApiError } from '../core/api/errors.ts'
+import { invalidField } from '../core/api/invalid-field.ts'
 import { formatSize } from '../core/lib/size.ts'
 import type { Provisioning } from '../model/vms/provisioning.schema.ts'
 import type { FreeSpace, ImageInfo, Space } from './storage.driver.ts'
@@ -106,9 +107,7 @@ export function refuseThick(poolName: string): never {
 /** Refuses a clone that is smaller than its source. */
 export function checkCloneSize(name: string, originalBytes: number, sizeBytes: number): void {
   if (sizeBytes >= originalBytes) return
-  throw new ApiError('invalid_request', `"${name}" is ${originalBytes} bytes: choose at least that size.`, {
-    details: { sizeBytes: `at least ${originalBytes}` },
-  })
+  throw invalidField('sizeBytes', `The clone needs at least the ${formatSize(originalBytes)} of "${name}".`)
 }
 
 /** Refuses to shrink a volume. True when the size changes. */

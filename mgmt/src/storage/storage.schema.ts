@@ -271,7 +271,9 @@ export const VolumeClone = z.strictObject({
     description: 'a snapshot that contains the volume, to clone it as it was then; by default, its current state',
   }),
   poolId: refersTo('pools', Id).optional().meta({ description: 'by default, the pool of the source volume' }),
-  sizeBytes: VolumeCreate.shape.sizeBytes.optional().meta({ description: 'by default, the size of the source volume' }),
+  sizeBytes: VolumeCreate.shape.sizeBytes
+    .optional()
+    .meta({ description: 'by default, the size of the source volume, or its size in the snapshot' }),
   description: open(Description).default(''),
   provisioning: open(Provisioning).optional().meta({
     description: 'by default, that of the source volume, if the pool supports it',

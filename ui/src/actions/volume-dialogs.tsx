@@ -3,6 +3,7 @@ import type { Volume } from '../../../mgmt/api-types.ts'
 import { queries } from '../api/queries.ts'
 import { EditDialog } from '../pages/EditDialog.tsx'
 import { ExportDialog } from '../pages/exports/ExportDialog.tsx'
+import { DetachDisk } from '../pages/vms/hardware/DetachDisk.tsx'
 import { AttachVolume } from '../pages/volumes/AttachVolume.tsx'
 import { CloneVolume } from '../pages/volumes/CloneVolume.tsx'
 import { DeleteVolumes } from '../pages/volumes/DeleteVolumes.tsx'
@@ -19,6 +20,12 @@ export const Grow = ({ item, onClose }: Props) => <GrowVolume volume={item} onCl
 export const Clone = ({ item, onClose }: Props) => <CloneVolume volume={item} onClose={onClose} />
 export const Move = ({ item, onClose }: Props) => <MoveVolume volume={item} onClose={onClose} />
 export const Export = ({ item, onClose }: Props) => <ExportDialog of={item} kind="volumes" onClose={onClose} />
+
+export function Detach({ item, onClose }: Props) {
+  const vm = useQuery(queries.vms()).data?.find(({ id }) => id === item.state.attachedTo?.id)
+  const disk = vm?.config.disks.find(({ volumeId }) => volumeId === item.id)
+  return vm && disk ? <DetachDisk vm={vm} disk={disk} volume={item} onClose={onClose} /> : null
+}
 
 export function Edit({ item, onClose }: Props) {
   const others = useQuery(queries.volumes()).data

@@ -44,7 +44,7 @@ it('is a copy in another pool, with a larger size', async () => {
 
 it('is refused when it is smaller, or its name is in use', async () => {
   await using s = await setUp()
-  await expect(s.clone({ sizeBytes: 4 * MIB })).rejects.toThrow('choose at least that size')
+  await expect(s.clone({ sizeBytes: 4 * MIB })).rejects.toThrow('The clone needs at least')
   const wanted = { name: 'data', description: '' }
   await expect(s.t.storage.clones.clone(s.volumeId, wanted, who)).rejects.toThrow('already a volume named "data"')
   expect(await s.t.storage.volumes.list({})).toHaveLength(1)

@@ -29,10 +29,18 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
       const { name, description, snapshotId, poolId = config.poolId, sizeBytes = config.sizeBytes } = wanted
       const inSnapshot = () => (snapshotId === undefined ? undefined : context.usage().volumeInSnapshot(id, snapshotId))
       const snapshotVm = inSnapshot()?.vm
-      checkCloneSize(original.name, config.sizeBytes, sizeBytes)
       await pools.usable(config.poolId)
       await pools.takesNew(poolId)
       const [from, to] = [pools.driverOf(config.poolId), pools.driverOf(poolId)]
+      const sizeOf = async (file: DiskFile) => {
+        await from.connect?.(file)
+        const info = await from.volumeInfo({ id, config: { file } })
+        if (info === undefined) throw new ApiError('illegal_state', `The file ${file.path} is missing.`)
+        return info.virtualSizeBytes
+      }
+      // A volume may have grown since its snapshot.
+      const earlier = sizeBytes < config.sizeBytes ? inSnapshot()?.file : undefined
+      checkCloneSize(original.name, earlier ? await sizeOf(earlier) : config.sizeBytes, sizeBytes)
       if (wanted.provisioning === 'thick') pools.refuseThinOnly(poolId)
       const provisioning = wanted.provisioning ?? (hasFiles(to) ? config.provisioning : undefined)
       checkNewVolume(sizeBytes, undefined, await to.space(), provisioning)
@@ -43,9 +51,7 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
       core.events.resource('volumes', record.id, 'created')
 
       const copy = async (file: DiskFile, task: TaskContext) => {
-        await from.connect?.(file)
-        const virtualSizeBytes = (await from.volumeInfo({ id, config: { file } }))?.virtualSizeBytes
-        if (virtualSizeBytes === undefined) throw new ApiError('illegal_state', `The file ${file.path} is missing.`)
+        const virtualSizeBytes = await sizeOf(file)
         // Other tools enlarge volumes too, and a snapshot has the size of its time.
         const size = Math.max(snapshotId === undefined ? sizeBytes : (wanted.sizeBytes ?? 0), virtualSizeBytes)
         const progress = (done: number, total: number) => task.progress(done, total, 'bytes')

@@ -53,4 +53,11 @@ test('one disk of a snapshot becomes a new volume, with the content and the size
   expect((await t.core.tasks.wait(task.id)).error).toBeNull()
   expect([await readSimDisk(await pathOf(volumeId)), await readSimDisk(await pathOf(source))]).toEqual([1, 2])
   expect((await t.storage.volumes.get(volumeId)).config.sizeBytes).toBe(2 ** 30)
+
+  const sized = (gib: number) =>
+    t.storage.clones.clone(source, { ...wanted, name: 'sized', sizeBytes: gib * 2 ** 30 }, BY)
+  await expect(sized(0.5)).rejects.toThrow('at least the 1')
+  const between = await sized(1.5)
+  expect((await t.core.tasks.wait(between.task.id)).error).toBeNull()
+  expect((await t.storage.volumes.get(between.volumeId)).config.sizeBytes).toBe(1.5 * 2 ** 30)
 })

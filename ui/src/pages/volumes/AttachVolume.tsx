@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Volume } from '../../../../mgmt/api-types.ts'
+import { isSameProject } from '../../../../mgmt/src/core/api/project-id.ts'
 import { whyNot } from '../../../../mgmt/src/vms/vm.rules.ts'
 import { queries } from '../../api/queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
@@ -14,7 +15,7 @@ import { type VmDisk, vmApi } from '../vms/vm-api.ts'
 
 /** Attaches a free volume to a VM as a disk. */
 export function AttachVolume({ volume, onClose }: { volume: Volume; onClose: () => void }) {
-  const vms = useQuery(queries.vms()).data ?? []
+  const vms = (useQuery(queries.vms()).data ?? []).filter(vm => isSameProject(vm, volume))
   const [vmId, setVmId] = useState<string | null>(null)
   const [bus, setBus] = useState<VmDisk['bus']>('virtio')
   const vm = vms.find(each => each.id === vmId)

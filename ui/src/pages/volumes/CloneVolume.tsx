@@ -30,20 +30,23 @@ type Props = {
 export function CloneVolume({ volume, snapshot, children, onClose }: Props) {
   const { sizeBytes } = volume.config
   const pools = useQuery(queries.pools()).data ?? []
-  const taken = takenNames(useQuery(queries.volumes()).data)
+  const taken = takenNames(useQuery(queries.volumes()).data, volume.id)
   const user = useQuery(queries.vms()).data?.find(vm => vm.id === volume.state.attachedTo?.id)
   const least = leastGiB(sizeBytes)
   const [name, setName] = useState(() => freeName(`${volume.name.slice(0, 57)}-clone`, taken))
-  const [text, setText] = useState(String(least))
+  const [text, setText] = useState(snapshot ? '' : String(least))
   const [poolId, setPoolId] = useState(volume.config.poolId)
   const [provisioning, setProvisioning] = useState<Provisioning | null>(null)
   const key = useRef(crypto.randomUUID())
   const current = pools.find(pool => pool.id === volume.config.poolId)
   const choices = pools.filter(({ config }) => config.shared || config.hostId === current?.config.hostId)
   const gib = wholeNumber(text)
-  const sizeProblem =
-    gib === undefined || gib < least || gib > 65_536 ? `Use whole GiB, from ${least} to 65,536.` : undefined
-  const problem = nameProblem(name, taken, 'volume')
+  // Only the service knows the size that a volume had in a snapshot.
+  const isAsBefore = text.trim() === (snapshot ? '' : String(least))
+  const min = snapshot ? 1 : least
+  const isLegal = isAsBefore || (gib !== undefined && gib >= min && gib <= 65_536)
+  const sizeProblem = isLegal ? undefined : `Use whole GiB, from ${min} to 65,536.`
+  const problem = nameProblem(name, new Set(), 'volume')
   const clone = useAction({
     title: `Clone ${volume.name}`,
     run: () =>
@@ -52,7 +55,7 @@ export function CloneVolume({ volume, snapshot, children, onClose }: Props) {
         {
           name,
           poolId,
-          ...(gib !== least && { sizeBytes: (gib ?? 0) * GIB }),
+          ...(!isAsBefore && { sizeBytes: (gib ?? 0) * GIB }),
           ...(snapshot && { snapshotId: snapshot.id }),
           ...(provisioning && { provisioning }),
         },
@@ -90,7 +93,13 @@ export function CloneVolume({ volume, snapshot, children, onClose }: Props) {
         <Input value={name} onChange={event => setName(event.target.value)} />
       </Field>
       <Field label="Size" error={refused.sizeBytes ?? sizeProblem}>
-        <Input inputMode="numeric" suffix="GiB" value={text} onChange={event => setText(event.target.value)} />
+        <Input
+          inputMode="numeric"
+          suffix="GiB"
+          placeholder={snapshot && 'As in the snapshot'}
+          value={text}
+          onChange={event => setText(event.target.value)}
+        />
       </Field>
       {choices.length > 1 && (
         <Field label="Pool">

@@ -9,7 +9,7 @@ import { Field } from '../../ui/Field.tsx'
 import { Input, TextArea } from '../../ui/Input.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { formatBytes } from '../../util/units.ts'
-import { nameProblem, takenNames } from '../names.ts'
+import { nameProblem } from '../names.ts'
 import { leastGiB, wholeNumber } from '../vms/create/draft.ts'
 import { PoolField } from './PoolField.tsx'
 import { type Provisioning, ProvisioningField } from './ProvisioningField.tsx'
@@ -40,13 +40,12 @@ export function CreateVolume({ onClose }: { onClose: () => void }) {
   const [shown, setShown] = useState(false)
   const key = useRef(crypto.randomUUID())
   const set = (values: Partial<Draft>) => setDraft(current => ({ ...current, ...values }))
-  const taken = takenNames(useQuery(queries.volumes()).data)
   const images = (useQuery(queries.images()).data ?? []).filter(image => image.state.kind === 'disk')
   const image = draft.source === 'image' ? images.find(each => each.id === draft.imageId) : undefined
   const gib = wholeNumber(draft.gib)
   const least = leastGiB(image?.state.virtualSizeBytes ?? 1)
   const issues = {
-    name: nameProblem(draft.name, taken, 'volume'),
+    name: nameProblem(draft.name, new Set(), 'volume'),
     imageId: draft.source === 'image' && !image ? 'Choose an image.' : undefined,
     sizeBytes: gib === undefined || gib < least || gib > 65_536 ? `Use whole GiB, from ${least} to 65,536.` : undefined,
   }

@@ -74,7 +74,7 @@ export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) 
     {
       id: 'state',
       header: 'Status',
-      width: '7.5rem',
+      width: '6.5rem',
       from: 'sm',
       value: volume => volumeView(volume).label,
       cell: volume => <StateBadge {...volumeView(volume)} />,
@@ -89,12 +89,13 @@ export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) 
       value: volume => volume.config.sizeBytes,
       cell: volume => formatBytes(volume.config.sizeBytes),
     },
-    ...poolColumn<Volume>(pools, volume => [volume.config.poolId]),
+    // In a narrower table, it would leave no room for the name.
+    ...poolColumn<Volume>(pools, volume => [volume.config.poolId]).map(pool => ({ ...pool, from: 'xl' as const })),
     {
       id: 'allocated',
       header: 'Used in pool',
       width: '9.5rem',
-      from: 'xl',
+      from: pools.length > 1 ? '2xl' : 'xl',
       search: false,
       unit: 'bytes',
       value: volume => volume.state.allocatedBytes,
@@ -108,7 +109,7 @@ export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) 
     {
       id: 'attached',
       header: 'Attached to',
-      width: '11rem',
+      width: '10rem',
       from: 'md',
       value: volume => volume.state.attachedTo?.name,
       cell: ({ state: { attachedTo, linkedClones = [] } }) => (
@@ -123,7 +124,7 @@ export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) 
       header: 'Created',
       width: '7.5rem',
       // With the pool column shown, it would leave no room for the name.
-      from: pools.length > 1 ? '2xl' : 'xl',
+      from: pools.length > 1 ? '3xl' : '2xl',
       search: false,
       value: volume => Date.parse(volume.createdAt),
       exported: volume => volume.createdAt,

@@ -1,4 +1,5 @@
 import type { Pool, Vm, Volume } from '../../../../mgmt/api-types.ts'
+import { whyNoHotPlug } from '../../../../mgmt/src/vms/devices/devices.rules.ts'
 import { whyNot } from '../../../../mgmt/src/vms/vm.rules.ts'
 
 /** Why a volume does not support any action now; null when it does. */
@@ -11,7 +12,9 @@ export function whyBusy({ state }: Pick<Volume, 'state'>): string | null {
 /** Why a volume cannot be attached to a VM; null when it can. */
 export function whyTaken(volume: Pick<Volume, 'state'>): string | null {
   const { attachedTo } = volume.state
-  return whyBusy(volume) ?? (attachedTo ? `It is attached to ${attachedTo.name}: detach it first` : null)
+  if (whyBusy(volume) || !attachedTo) return whyBusy(volume)
+  if (attachedTo.kind === 'vms') return `It is attached to ${attachedTo.name}: detach it first`
+  return `It belongs to the ${attachedTo.kind === 'standby-vms' ? 'standby VM' : 'wave'} ${attachedTo.name}`
 }
 
 /** Why a volume cannot be deleted; null when it can. An incomplete one without a task can be deleted. */
@@ -28,6 +31,13 @@ export const whyNotGrow = (volume: Pick<Volume, 'state'>, user: User): string | 
 
 export const isOn = (user: User): user is NonNullable<User> =>
   user !== undefined && !['off', 'crashed'].includes(user.state.power)
+
+/** Why a volume cannot be detached from its VM; null when it can. */
+export function whyNotDetach(volume: Pick<Volume, 'id' | 'state'>, vm: Vm | undefined): string | null {
+  const disk = vm?.config.disks.find(({ volumeId }) => volumeId === volume.id)
+  if (vm === undefined || disk === undefined) return 'It is not a disk of a VM'
+  return whyBusy(volume) ?? whyNot('detachDisk', vm) ?? (isOn(vm) ? whyNoHotPlug(disk.bus) : null) ?? null
+}
 
 /** Why a volume cannot be exported; null when it can. */
 export const whyNotExport = (volume: Pick<Volume, 'state'>, user: User): string | null =>
