@@ -62,6 +62,16 @@ describe('leaving VMware', () => {
     await look('certificate')
   })
 
+  it('shows in a new wave what blocks a VM', async () => {
+    const { page } = at.visitor
+    const wave = { name: 'first', vmwareSourceId: 'old', vms: ['shop-web-01', 'erp'] }
+    const { id } = await at.api.post<{ id: string }>('/api/v1/import-waves', wave)
+    await page.goto(`/vmware/waves/${id}`)
+    await page.getByRole('row', { name: 'erp' }).getByText('Blocked').waitFor()
+    await page.getByRole('row', { name: 'shop-web-01' }).getByText('Planned').waitFor()
+    await look('wave with a blocked VM')
+  })
+
   it('assesses an RVTools export for planned hosts, downloads it and prints it', async () => {
     const { page } = at.visitor
     const workbook = workbookOf(rvtoolsSheets(demoInventory().vms))
@@ -78,6 +88,13 @@ describe('leaving VMware', () => {
     await press('Assess')
     await page.getByText('18 of 22 VMs can be imported. The VMs fit, but not with one host failed.').waitFor()
     await look('rvtools')
+
+    await page.getByRole('link', { name: 'Raw device mapping' }).click()
+    await page.getByRole('row', { name: 'erp' }).waitFor()
+    await page.getByRole('tab', { name: 'Assessment' }).click()
+    await page.getByRole('link', { name: 'connect to vCenter or ESXi' }).click()
+    await page.getByRole('alertdialog', { name: 'Leave this assessment?' }).waitFor()
+    await press('Cancel')
 
     const [download] = await Promise.all([page.waitForEvent('download'), press('Download CSV')])
     expect(await readFile(await download.path(), 'utf8')).toContain('"erp","vm-113","blocked"')

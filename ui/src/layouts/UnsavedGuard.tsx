@@ -15,7 +15,8 @@ export function UnsavedGuard() {
     if (!hasUnsaved) return
     return siteHistory.block({
       blockerFn: async ({ currentLocation, nextLocation }) =>
-        viewOf(currentLocation) !== viewOf(nextLocation) && !(await mayLeave()),
+        viewOf(currentLocation) !== viewOf(nextLocation) &&
+        !(await mayLeave({ onlyTab: currentLocation.pathname === nextLocation.pathname })),
       enableBeforeUnload: () => unsavedStore.get().some(({ question }) => question),
     })
   }, [hasUnsaved])

@@ -15,11 +15,14 @@ export const LOSE_SECRET: ConfirmRequest = {
   action: 'Leave',
 }
 
+/** With `spansTabs`, it is only asked when the user leaves the page, not one of its tabs. */
+type Question = ConfirmRequest & { spansTabs?: boolean }
+
 /** One entry for each part of the page that holds something which leaving would lose. The input itself is never stored. */
-export const unsavedStore = createStore<readonly { question: ConfirmRequest | null }[]>([])
+export const unsavedStore = createStore<readonly { question: Question | null }[]>([])
 
 /** While `isUnsaved`, the page outlives an ended session, and leaving it asks `question` first, unless that is null. */
-export function useUnsaved(isUnsaved: boolean, question: ConfirmRequest | null = DISCARD): void {
+export function useUnsaved(isUnsaved: boolean, question: Question | null = DISCARD): void {
   useLayoutEffect(() => {
     if (!isUnsaved) return
     const entry = { question }
@@ -29,9 +32,9 @@ export function useUnsaved(isUnsaved: boolean, question: ConfirmRequest | null =
 }
 
 /** True if nothing would be lost, or if the user accepts that. */
-export async function mayLeave(): Promise<boolean> {
+export async function mayLeave({ onlyTab = false } = {}): Promise<boolean> {
   // A form that closes in the same event has to unmount first.
   await Promise.resolve()
-  const question = unsavedStore.get().findLast(each => each.question)?.question
+  const question = unsavedStore.get().findLast(({ question }) => question && !(onlyTab && question.spansTabs))?.question
   return question ? await confirm(question) : true
 }

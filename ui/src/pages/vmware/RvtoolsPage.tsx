@@ -4,9 +4,11 @@ import { useMemo, useRef, useState } from 'react'
 import type { VmwareCapacity } from '../../../../mgmt/api-types.ts'
 import type { Assumptions } from '../../../../mgmt/src/vmware/assessment/assumptions.rules.ts'
 import { type Estate, summarise } from '../../../../mgmt/src/vmware/assessment/summary.rules.ts'
+import { TextLink } from '../../components/Link.tsx'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
+import { useUnsaved } from '../../stores/unsaved.ts'
 import { Button } from '../../ui/Button.tsx'
 import { EmptyState } from '../../ui/EmptyState.tsx'
 import { Notice } from '../../ui/Notice.tsx'
@@ -28,7 +30,15 @@ function assessInWorker(files: File[]): Promise<Estate> {
   }).finally(() => worker.terminate())
 }
 
+const LOSE_RESULT = {
+  title: 'Leave this assessment?',
+  message: 'It is not stored, and neither is the hardware that you have planned. Download or print it to keep it.',
+  action: 'Leave',
+  spansTabs: true,
+}
+
 function Result({ name, estate, capacity }: { name: string; estate: Estate; capacity: VmwareCapacity }) {
+  useUnsaved(true, LOSE_RESULT)
   const [tab, setTab] = useSearchParam('tab', 'assessment')
   const [assumptions, setAssumptions] = useState<Assumptions>({})
   const summary = useMemo(() => summarise(estate, capacity, assumptions), [estate, capacity, assumptions])
@@ -54,9 +64,19 @@ export function RvtoolsPage() {
       Choose files
     </Button>
   )
+  const nextStep = (
+    <>
+      To map networks and datastores and to plan waves,{' '}
+      <TextLink href={paths.vmware()}>connect to vCenter or ESXi</TextLink>. An export can only be assessed.
+    </>
+  )
   return (
     <>
-      <PageHeader title={estate ? name : 'RVTools export'} actions={estate && choose} />
+      <PageHeader
+        title={estate ? name : 'RVTools export'}
+        description={estate && nextStep}
+        actions={estate && choose}
+      />
       <input
         ref={input}
         type="file"

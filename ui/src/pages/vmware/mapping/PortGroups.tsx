@@ -11,7 +11,7 @@ import { MappingCard } from './MappingCard.tsx'
 export function PortGroups({ draft }: { draft: Draft }) {
   const { mapping, choices, change } = draft
   const { uplink = mapping.uplink } = choices
-  const networks = (useQuery(queries.networks()).data ?? [])
+  const networks = (useQuery(queries.allNetworks()).data ?? [])
     .filter(({ projectId }) => !projectId)
     .sort(byName)
     .map(network => ({ value: network.id, label: `${network.name} (${segmentOf(network)})` }))

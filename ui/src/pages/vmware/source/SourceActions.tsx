@@ -1,3 +1,4 @@
+import { useQuery } from '@tanstack/react-query'
 import { ListChecks, Pencil, RotateCw, Trash2 } from 'lucide-react'
 import { useState } from 'react'
 import type { VmwareSource } from '../../../../../mgmt/api-types.ts'
@@ -9,6 +10,7 @@ import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { paths } from '../../../util/paths.ts'
 import { sourceKey } from '../vmware-queries.ts'
+import { waveQueries } from '../waves/wave-queries.ts'
 import { SourceDialog } from './SourceDialog.tsx'
 
 export function SourceActions({
@@ -23,6 +25,7 @@ export function SourceActions({
   const [edited, setEdited] = useState<Tagged<VmwareSource>>()
   const denied = useDenied('settings:write')
   const go = useNavigateTo()
+  const wave = useQuery(waveQueries.list()).data?.find(({ config }) => config.vmwareSourceId === id)
   const refresh = useAction({
     title: `Read the inventory of ${name}`,
     run: () => api('GET', '/vmware-sources/{id}/assessment', { params, query: { refresh: true } }),
@@ -55,7 +58,12 @@ export function SourceActions({
       <Button icon={<Pencil />} disabledReason={denied} onClick={() => setEdited(source)}>
         Edit
       </Button>
-      <Button variant="danger-ghost" icon={<Trash2 />} disabledReason={denied} onClick={() => void ask()}>
+      <Button
+        variant="danger-ghost"
+        icon={<Trash2 />}
+        disabledReason={denied ?? (wave && `Delete its wave ${wave.name} first`)}
+        onClick={() => void ask()}
+      >
         Delete
       </Button>
       {edited && <SourceDialog existing={edited} onClose={() => setEdited(undefined)} />}

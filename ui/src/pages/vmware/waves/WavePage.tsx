@@ -19,7 +19,7 @@ import { paths } from '../../../util/paths.ts'
 import { EditWave } from './EditWave.tsx'
 import { useWaveActions } from './useWaveActions.tsx'
 import { WaveTable } from './WaveTable.tsx'
-import { countCutOver, eligible, METHODS, WAVE_STATUS } from './wave-labels.ts'
+import { countCutOver, eligible, METHODS, WAVE_STATUS, whyNone } from './wave-labels.ts'
 import { waveQueries } from './wave-queries.ts'
 
 const wavesOf = ({ config }: ImportWave) => paths.vmwareSource(config.vmwareSourceId, 'waves')
@@ -56,6 +56,7 @@ function WaveView({ wave }: { wave: ImportWave }) {
       'Its copies are deleted. VMs that have been cut over stay, but can no longer be returned from here. Nothing is deleted in VMware.'
     if (await confirm({ title: `Delete ${name}?`, message, action: 'Delete', typeName: name })) remove.mutate()
   }
+  const [whyKept] = state.vms.flatMap(vm => whyNone('remove', [vm]) ?? [])
   const steps = ['copy', eligible('end-test', state.vms).length > 0 ? 'end-test' : 'test', 'cut-over'] as const
   const buttons = steps.map(verb => {
     const { label, reason, run } = actions.on(verb, state.vms)
@@ -76,7 +77,7 @@ function WaveView({ wave }: { wave: ImportWave }) {
       <MenuItem disabledReason={actions.denied} onSelect={() => setEditing(true)}>
         Edit…
       </MenuItem>
-      <MenuItem danger disabledReason={actions.denied} onSelect={() => void askToRemove()}>
+      <MenuItem danger disabledReason={actions.denied ?? whyKept} onSelect={() => void askToRemove()}>
         Delete…
       </MenuItem>
     </Menu>

@@ -16,11 +16,13 @@ import { paths } from '../../../util/paths.ts'
 import { formatBytes, formatRate } from '../../../util/units.ts'
 import { ChooseDiskBus, diskBusOf } from './ChooseDiskBus.tsx'
 import { RenameVm, renameOf } from './EditWave.tsx'
+import { useBlockers } from './useBlockers.ts'
 import { VERBS, type WaveActions } from './useWaveActions.tsx'
 import { AT_CUTOVER, statusOf } from './wave-labels.ts'
 
 type Props = { wave: ImportWave; vm: WaveVm }
 
+const BLOCKED = { tone: 'bad', label: 'Blocked' } as const
 const TEST_RESULTS = { passed: 'Passed', unconfirmed: 'Check the screen', failed: 'Failed' }
 
 const Note = ({ children }: { children: ReactNode }) => (
@@ -49,7 +51,7 @@ function Name({ wave, vm }: Props) {
   )
 }
 
-function Step({ vm }: Pick<Props, 'vm'>) {
+function Step({ vm, blockers }: Pick<Props, 'vm'> & { blockers: readonly string[] }) {
   const { step, progress, problem, action, status, copiedAt } = vm
   const isUnfinished = status === 'cutting-over' || status === 'streaming'
   return (
@@ -75,7 +77,12 @@ function Step({ vm }: Pick<Props, 'vm'>) {
           {action && !vm.isUndoing ? `Retrying: ${problem}` : problem}
         </span>
       )}
-      {action === null && status !== 'cut-over' && (
+      {blockers.map(text => (
+        <span key={text} className="text-bad">
+          {text}
+        </span>
+      ))}
+      {action === null && status !== 'cut-over' && blockers.length === 0 && (
         <Note>
           {isUnfinished ? 'The VM may be down. Cut it over again, or return it to VMware.' : AT_CUTOVER[vm.atCutover]}
         </Note>
@@ -121,10 +128,11 @@ function LastTest({ wave, vm: { ref, name, lastTest, testVmId } }: Props) {
 export function WaveTable({ wave, actions }: { wave: ImportWave; actions: WaveActions }) {
   const [renamed, setRenamed] = useState<WaveVm>()
   const [choosingBus, setChoosingBus] = useState<WaveVm>()
+  const blockersOf = useBlockers(wave)
   const cellsOf = (vm: WaveVm) => [
     <Name key="name" wave={wave} vm={vm} />,
-    <StateBadge key="status" {...statusOf(vm)} />,
-    <Step key="step" vm={vm} />,
+    <StateBadge key="status" {...(blockersOf(vm).length > 0 ? BLOCKED : statusOf(vm))} />,
+    <Step key="step" vm={vm} blockers={blockersOf(vm)} />,
     <LastTest key="test" wave={wave} vm={vm} />,
     <Menu key="actions" trigger={<IconButton size="sm" label={`Actions for ${vm.name}`} icon={<Ellipsis />} />}>
       {VERBS.map(verb => actions.on(verb, [vm])).map(({ label, reason, run }) => (
