@@ -19,6 +19,7 @@ export const paths = {
   snapshots: () => '/snapshots',
   recycleBin: () => '/recycle-bin',
   backups: (tab?: string) => (tab ? `/backups?tab=${tab}` : '/backups'),
+  backupsOf: (vmId: string) => `/backups?vm=${encodeURIComponent(vmId)}`,
   images: () => '/images',
   volumes: (name?: string) => `/volumes${name ? `?name=${encodeURIComponent(name)}` : ''}`,
   pools: () => '/pools',

@@ -1,6 +1,6 @@
 import { Ellipsis } from 'lucide-react'
 import { useState } from 'react'
-import type { Backup, BackupTarget } from '../../../../mgmt/api-types.ts'
+import type { Backup, BackupJob, BackupTarget } from '../../../../mgmt/api-types.ts'
 import { paramsOf } from '../../api/backup-queries.ts'
 import { useDenied } from '../../api/can.ts'
 import { api, apiUrl } from '../../api/client.ts'
@@ -51,8 +51,15 @@ function Verification({ backup: { verification = 'unverified', verifiedAt, damag
   )
 }
 
+type Props = {
+  backups: readonly Backup[]
+  targets: readonly BackupTarget[]
+  /** Undefined for members of projects, who do not see them. */
+  jobs?: readonly BackupJob[] | undefined
+}
+
 /** The backups of one VM, newest first. */
-export function BackupTable({ backups, targets }: { backups: readonly Backup[]; targets: readonly BackupTarget[] }) {
+export function BackupTable({ backups, targets, jobs }: Props) {
   const denied = useDenied('backups:write')
   const restoreDenied = useDenied('backups:restore')
   const [restored, setRestored] = useState<Backup>()
@@ -72,9 +79,16 @@ export function BackupTable({ backups, targets }: { backups: readonly Backup[]; 
       api('POST', '/backup-targets/{id}/actions/delete-backups', { params: { id }, body: { backupIds } }),
     refresh: [['tasks']],
   })
-  const askToRemove = async ({ backupTargetId: id, vmName, time }: Backup, doomed: readonly Backup[]) => {
+  const madeBy = ({ backupJobId }: Backup) => {
+    if (backupJobId === null) return 'manual'
+    const job = jobs?.find(({ id }) => id === backupJobId)
+    return job ? `job ${job.name}` : jobs ? 'a job that is not here' : 'a job'
+  }
+  const askToRemove = async (backup: Backup, doomed: readonly Backup[]) => {
+    const { backupTargetId: id, vmName, time } = backup
+    const older = backup.backupJobId === null ? 'older manual ones' : 'older ones of the same job'
     const title = `Delete ${plural(doomed.length, 'backup')} of ${vmName}?`
-    const which = `The backup of ${formatDateTime(time)}${doomed.length > 1 ? ' and the older ones that are not on hold' : ''}`
+    const which = `The backup of ${formatDateTime(time)} (${madeBy(backup)})${doomed.length > 1 ? ` and the ${older} that are not on hold` : ''}`
     const message = `${which} will be deleted from this target. This cannot be undone.`
     if (await confirm({ title, message, action: 'Delete', typeName: vmName }))
       remove.mutate({ id, backupIds: doomed.map(each => each.id) })
@@ -87,20 +101,21 @@ export function BackupTable({ backups, targets }: { backups: readonly Backup[]; 
     const isOfSameVm = (each: Backup) =>
       backup.lineage === 'other' ? each.installation?.id === backup.installation?.id : each.lineage !== 'other'
     const withOlder = () =>
-      backups.filter(
-        each => each.backupTargetId === target?.id && each.time <= backup.time && !each.hold && isOfSameVm(each),
-      )
+      backups
+        .filter(each => each.backupTargetId === target?.id && each.backupJobId === backup.backupJobId)
+        .filter(each => each.time <= backup.time && !each.hold && isOfSameVm(each))
     const time = formatDateTime(backup.time)
     return [
       <span key="time" className="flex flex-col py-1.5">
         <span className="num font-medium">{time}</span>
-        <span className="text-xs text-ink-3">
-          {CONSISTENCY[backup.consistency]}
-          {backup.backupJobId === null && ', manual'}
+        <span className="max-w-64 text-xs wrap-anywhere whitespace-normal text-ink-3">
+          {CONSISTENCY[backup.consistency]}, {madeBy(backup)}
         </span>
         <BackupBadges backup={backup} />
       </span>,
-      target?.name,
+      <span key="target" className="block max-w-40 truncate" title={target?.name}>
+        {target?.name}
+      </span>,
       formatBytes(backup.addedBytes),
       <Verification key="verification" backup={backup} />,
       backup.bootTest && (

@@ -5,6 +5,8 @@ import type { BackupCoverage } from '../../../../mgmt/api-types.ts'
 import { datesIn } from '../../../../mgmt/src/backups/jobs/retention.rules.ts'
 import { backupQueries } from '../../api/backup-queries.ts'
 import { Ago } from '../../components/Ago.tsx'
+import { useNavigateTo } from '../../components/Link.tsx'
+import { useSearchParam } from '../../components/page.ts'
 import { QueryError } from '../../components/QueryState.tsx'
 import { ownZone } from '../../components/schedule.ts'
 import type { Column } from '../../table/columns.ts'
@@ -14,6 +16,7 @@ import { EmptyState } from '../../ui/EmptyState.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { cx } from '../../util/cx.ts'
+import { paths } from '../../util/paths.ts'
 import { formatBytes, plural } from '../../util/units.ts'
 import { COVERAGE } from './backup-labels.ts'
 import { VmBackups } from './VmBackups.tsx'
@@ -95,22 +98,24 @@ function columnsOf(today: string, open: (row: BackupCoverage) => void): Column<B
 export function CalendarTab() {
   const [timeZone] = useState(ownZone)
   const query = useQuery(backupQueries.coverage({ timeZone }))
-  const [opened, setOpened] = useState<BackupCoverage>()
+  const navigate = useNavigateTo()
+  const [open] = useState(() => (row: BackupCoverage) => navigate(paths.backupsOf(row.id)))
+  const [openedId, setOpenedId] = useSearchParam('vm', '')
   const today = datesIn(timeZone)(new Date(query.dataUpdatedAt).toISOString())
-  const columns = useMemo(() => columnsOf(today, setOpened), [today])
+  const columns = useMemo(() => columnsOf(today, open), [today, open])
   if (query.isError && query.data === undefined) return <QueryError query={query} what="the backups" />
   const { rows, problems = [] } = query.data ?? {}
   const withoutJob = rows?.filter(({ status }) => status === 'no-job').length ?? 0
-  if (opened)
+  if (openedId)
     return (
       <div className="h-full overflow-y-auto">
         <div className="flex items-center gap-3 px-5 pt-4">
-          <Button size="sm" icon={<ArrowLeft />} onClick={() => setOpened(undefined)}>
+          <Button size="sm" icon={<ArrowLeft />} onClick={() => setOpenedId('')}>
             All VMs
           </Button>
-          <h2 className="truncate text-lg font-semibold">{opened.name}</h2>
+          <h2 className="truncate text-lg font-semibold">{rows?.find(({ id }) => id === openedId)?.name}</h2>
         </div>
-        <VmBackups vmId={opened.id} />
+        <VmBackups vmId={openedId} />
       </div>
     )
   return (
@@ -133,7 +138,7 @@ export function CalendarTab() {
         rows={rows}
         getRowId={row => row.id}
         rowLabel={row => row.name}
-        onOpen={setOpened}
+        onOpen={open}
         initialSort={{ id: 'status', desc: false }}
         empty={<EmptyState title="No virtual machines or backups" />}
       />

@@ -1,6 +1,7 @@
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { BackedUpVm, Backup, Vm, VmRestore } from '../../../../mgmt/api-types.ts'
+import { isSameProject } from '../../../../mgmt/src/core/api/project-id.ts'
 import { backupQueries, paramsOf } from '../../api/backup-queries.ts'
 import { api } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
@@ -17,7 +18,7 @@ import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { formatDateTime } from '../../util/time.ts'
 import { formatBytes, formatMiB, plural } from '../../util/units.ts'
-import { nameProblem, takenNames } from '../names.ts'
+import { freeName, nameProblem } from '../names.ts'
 import { undoingAll, undoSentence, useUndoHours } from '../recycle-bin/undo.ts'
 import { poolsOfHosts } from '../vms/vm-pools.ts'
 import { poolOption } from '../volumes/PoolField.tsx'
@@ -46,7 +47,7 @@ const IDENTITIES = [
 
 export function RestoreDialog(props: Props) {
   const details = useQuery(backupQueries.details(props.backup))
-  const vms = useQuery(queries.vms()).data
+  const vms = useQuery(queries.allVms()).data
   // The preset identity depends on the hosts, which members of projects do not see.
   const { isLoading } = useQuery(queries.hosts())
   if (details.data && vms && !isLoading) return <RestoreForm {...props} saved={details.data.vm} vms={vms} />
@@ -64,11 +65,12 @@ function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { save
   // Only of its own VMs does an installation know that they are gone, unless their host has left with them.
   const isGone = backup.lineage === 'own' && backup.vmCreatedAt && allHosts.some(({ id }) => id === saved.hostId)
   const pools = useQuery(queries.pools()).data ?? []
-  const networks = useQuery(queries.networks()).data ?? []
+  const networks = useQuery(queries.allNetworks()).data ?? []
+  const taken = new Set(vms.filter(vm => isSameProject(vm, backup)).map(({ name }) => name.toLowerCase()))
   const [draft, setDraft] = useState({
     mode: 'new' as 'new' | 'replace',
     identity: (isGone ? 'takeover' : null) as 'copy' | 'takeover' | null,
-    name: vms.some(({ name }) => name === saved.name) ? `${saved.name.slice(0, 54)}-restored` : saved.name,
+    name: taken.has(saved.name.toLowerCase()) ? freeName(`${saved.name.slice(0, 54)}-restored`, taken) : saved.name,
     hostId: source?.state.hostId,
     poolId: '',
     diskPools: {} as Record<string, string>,
@@ -133,7 +135,7 @@ function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { save
       if (await confirm(question)) restore.mutate()
     },
   })
-  const nameIssue = replaced ? null : nameProblem(name, takenNames(vms), 'virtual machine')
+  const nameIssue = replaced ? null : nameProblem(name, new Set(), 'virtual machine')
   const isChosen = (id: string | undefined) => id === NO_ADAPTER || networks.some(each => each.id === id)
   const noNetwork = nics.every(({ id }) => isChosen(draft.networks[id])) ? null : 'Choose a network for each adapter'
   const noIdentity = identity === null ? 'Choose a copy or a takeover first' : null

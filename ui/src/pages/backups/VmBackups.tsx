@@ -32,7 +32,7 @@ export function VmBackups({ vmId }: { vmId: string }) {
   const denied = useDenied('backups:write')
   const [isBackingUp, setBackingUp] = useState(false)
   const targets = useQuery(backupQueries.targets()).data
-  const jobs = useQuery(backupQueries.jobs()).data ?? []
+  const jobs = useQuery(backupQueries.jobs()).data
   const backups = useQuery(backupQueries.backups({ vmId }))
   const { rows: [vm] = [], problems = [] } = useQuery(backupQueries.coverage({ vmId })).data ?? {}
   if (targets?.length === 0)
@@ -46,7 +46,7 @@ export function VmBackups({ vmId }: { vmId: string }) {
       </EmptyState>
     )
   const writable = (targets ?? []).filter(({ config }) => !config.readOnly)
-  const own = jobs.filter(({ id }) => vm?.backupJobIds.includes(id))
+  const own = (jobs ?? []).filter(({ id }) => vm?.backupJobIds.includes(id))
   return (
     <div className="flex flex-col gap-3 p-5">
       {vm && (
@@ -80,7 +80,7 @@ export function VmBackups({ vmId }: { vmId: string }) {
         </Notice>
       ))}
       <QueryState query={backups} what="the backups">
-        {all => <BackupTable backups={all} targets={targets ?? []} />}
+        {all => <BackupTable backups={all} targets={targets ?? []} jobs={jobs} />}
       </QueryState>
       {isBackingUp && vm && (
         <BackUpNow

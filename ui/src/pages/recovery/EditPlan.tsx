@@ -95,7 +95,7 @@ function Groups({ value, standbys, onChange, plan }: Editing<Group> & { plan: Re
 }
 
 function Networks({ value, standbys, onChange }: Editing<Mapping>) {
-  const networks = (useQuery(queries.networks()).data ?? []).map(optionOf)
+  const networks = (useQuery(queries.allNetworks()).data ?? []).map(optionOf)
   const sources = new Map(
     [...value, ...standbys.flatMap(({ state }) => state.networks)].map(each => [each.from, each.networkId]),
   )

@@ -6,7 +6,6 @@ import { queries } from '../../../api/queries.ts'
 import { Combobox } from '../../../ui/Combobox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
-import { useFolders } from '../../vms/folders/useFolders.ts'
 
 type Config = BackupJob['config']
 type Excluded = NonNullable<Config['excludedDisks']>
@@ -15,8 +14,8 @@ const keyOf = ({ vmId, id }: Excluded[number]) => `${vmId} ${id}`
 
 export function ExcludedDisks({ config, onChange }: { config: Config; onChange: (disks: Excluded) => void }) {
   const { excludedDisks: excluded = [] } = config
-  const vms = useQuery(queries.vms()).data ?? []
-  const selectedIds = new Set(selectVms(config, vms, useFolders()).map(({ id }) => id))
+  const vms = useQuery(queries.allVms()).data ?? []
+  const selectedIds = new Set(selectVms(config, vms, useQuery(queries.allFolders()).data ?? []).map(({ id }) => id))
   const disks = vms.flatMap(vm =>
     vm.config.disks.map(({ id, name, sizeGiB }, index) => ({
       disk: { vmId: vm.id, id },

@@ -10,7 +10,7 @@ import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { formatDateTime } from '../../../util/time.ts'
-import { nameProblem, takenNames } from '../../names.ts'
+import { nameProblem } from '../../names.ts'
 import { TenancyFields } from '../../recovery/MappingFields.tsx'
 import { usePointPicker } from './PointPicker.tsx'
 import { NetworkFields, whyUnmapped } from './StandbyFields.tsx'
@@ -36,7 +36,7 @@ function SourceNotice({ source, isReplaced }: { source: Vm | undefined; isReplac
 
 export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClose: () => void }) {
   const { id, config, state } = standby
-  const vms = useQuery(queries.vms()).data
+  const vms = useQuery(queries.allVms()).data
   const source = vms?.find(vm => vm.id === config.sourceVmId)
   const isReplaced = source !== undefined && config.replication?.siteId === null
   const networks = config.replication ? state.networks : []
@@ -61,7 +61,7 @@ export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClo
     refresh: [...STANDBY_KEYS, ['vms']],
     onSuccess: onClose,
   })
-  const nameIssue = isReplaced ? undefined : nameProblem(draft.name, takenNames(vms), 'virtual machine')
+  const nameIssue = isReplaced ? undefined : nameProblem(draft.name, new Set(), 'virtual machine')
   return (
     <FormDialog
       title={title}

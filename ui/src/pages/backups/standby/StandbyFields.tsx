@@ -49,7 +49,9 @@ export const whyIncomplete = (draft: StandbyDraft, networks: readonly SourceNetw
 type NetworkProps = Pick<Props, 'hostId' | 'networks'> & { value: Mappings; onChange: (part: Mappings) => void }
 
 export function NetworkFields({ value, hostId, networks, onChange }: NetworkProps) {
-  const present = (useQuery(queries.networks()).data ?? []).filter(({ state }) => (state.hostId ?? hostId) === hostId)
+  const present = (useQuery(queries.allNetworks()).data ?? []).filter(
+    ({ state }) => (state.hostId ?? hostId) === hostId,
+  )
   const mapNetwork = (from: string, choice: string) => {
     const others = value.networkMappings.filter(each => each.from !== from)
     const before = value.networkMappings.find(each => each.from === from)
