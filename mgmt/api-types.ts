@@ -9312,7 +9312,7 @@ export type VolumeClone = {
   snapshotId?: string | undefined
   /** by default, the pool of the source volume */
   poolId?: string | undefined
-  /** by default, the size of the source volume */
+  /** by default, the size of the source volume, or its size in the snapshot */
   sizeBytes?: number | undefined
   description?: string | undefined
   /** by default, that of the source volume, if the pool supports it */
@@ -15439,6 +15439,7 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
@@ -15698,11 +15699,12 @@ export interface Operations {
         }
         query?: {
           forget?: boolean | undefined
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
       }
-      response: TaskAccepted
+      response: TaskAccepted | undefined
     }
     '/projects/{id}': {
       request: {

@@ -147,3 +147,51 @@ it('rotates two USB drives', async () => {
   await row.getByText('Plug in "Drive 1" or "Drive 2".').waitFor()
   await at.visitor.screenshot('backups no USB drive')
 })
+
+it('the open VM survives a reload, and older backups are only deleted within their job', async () => {
+  const { page } = at.visitor
+  const schedule = { every: 'day', time: new Date(Date.now() - 3_600_000).toISOString().slice(11, 16) }
+  await done('/vms', { name: 'shop', memoryMiB: 192, disks: [{ sizeGiB: 1 }] })
+  const job = { name: 'shops', backupTargetId: 'near', vmIds: ['shop'], schedule, retention: { last: 3 } }
+  await at.api.post('/api/v1/backup-jobs', job)
+  await done('/vms/shop/actions/back-up', { backupTargetId: 'near' })
+  for (const _ of [1, 2]) await done('/backup-jobs/shops/actions/run')
+  await open('/backups')
+  await click('shop')
+  await page.getByRole('heading', { name: 'shop' }).waitFor()
+  await page.reload()
+  await page.getByText('VM was off, job shops').first().waitFor()
+  await choose('the backup of', 'Delete this and older…')
+  await page.getByRole('alertdialog', { name: 'Delete 2 backups of shop?' }).getByRole('textbox').fill('shop')
+  await click('Delete')
+  await expect
+    .poll(() => at.api.get('/api/v1/backups?vmId=shop'), SOON)
+    .toMatchObject({ items: [{ backupJobId: null }] })
+})
+
+it('a target that a job uses says so before it asks for its name', async () => {
+  const { page } = at.visitor
+  await open('/backups?tab=targets')
+  await choose('near', 'Remove…')
+  await page
+    .getByRole('alertdialog', { name: 'near cannot be deleted yet' })
+    .getByRole('link', { name: 'nightly' })
+    .click()
+  await page.getByRole('button', { name: 'Actions for nightly' }).waitFor()
+})
+
+it('jobs and restores know the VMs of other projects than the current one', async () => {
+  const { page } = at.visitor
+  await at.api.post('/api/v1/projects', { name: 'acme' })
+  await open('/backups?tab=jobs')
+  await field('Current project').selectOption({ label: 'acme' })
+  await choose('shops', 'Edit…')
+  await page.getByText('Currently 1 VM: shop (default)').waitFor()
+  expect(await page.getByRole('dialog').getByText('deleted').count()).toBe(0)
+  await click('Cancel')
+  await page.getByRole('tab', { name: 'Virtual machines' }).click()
+  await click('shop')
+  await click('Restore…')
+  await page.getByText('Overwrites shop.').waitFor()
+  expect(await field('Name').inputValue()).toBe('shop-restored')
+})

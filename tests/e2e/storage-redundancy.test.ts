@@ -2,6 +2,8 @@ import { text } from 'node:stream/consumers'
 import { expect, it } from 'vitest'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import { controlsOf } from '../lib/controls.ts'
+import { actOnRow } from '../lib/flows.ts'
+import { taskDone } from '../lib/tasks.ts'
 import { fixture } from './fixture.ts'
 
 const at = fixture({ setUp: true, seed: 0 })
@@ -21,6 +23,8 @@ it('a Disk pool is mirrored, and has its failed disk replaced', async () => {
   const { page } = at.visitor
   await beginPool(/^Disk/, 'twins')
   await dialog().getByRole('radio', { name: /DATA2/ }).check()
+  const offered = (await dialog().getByLabel('Mirror', { exact: true }).textContent()) ?? ''
+  expect([offered.includes('SMART status: failing'), offered.includes('LUN')]).toEqual([true, false])
   await dialog().getByLabel('Mirror', { exact: true }).selectOption('ata-Simulated_SSD_FAILING')
   await at.visitor.screenshot('e2e create a mirrored pool')
   await submit('Create pool')
@@ -31,6 +35,7 @@ it('a Disk pool is mirrored, and has its failed disk replaced', async () => {
   expect(await at.visitor.findingsInBothThemes()).toEqual([])
   await click('Replace disk')
   await dialog().getByRole('radio', { name: /DATA3/ }).check()
+  expect(await dialog().getByRole('radio', { name: /LUN/ }).count()).toBe(0)
   await submit('Replace')
   await expect.poll(async () => (await pool('twins')).state.mirrors).toMatchObject([{ status: 'healthy' }])
 })
@@ -62,4 +67,19 @@ it('an SMB share is added as Explorer shows it, after a wrong password', async (
   await fill('Password', 'the right one')
   await click('Test and add')
   await page.getByRole('row', { name: 'office' }).getByText('files.example').waitFor()
+})
+
+it('a pool names the volume that keeps it, and that is detached in the list of volumes', async () => {
+  const { page } = at.visitor
+  const vm = { name: 'till', memoryMiB: 192, disks: [{ sizeGiB: 1, poolId: 'twins' }] }
+  await taskDone(at.api, await at.api.post('/api/v1/vms', vm))
+  await page.goto('/pools')
+  await actOnRow(page, 'twins', 'Remove')
+  await page
+    .getByRole('alertdialog', { name: 'twins cannot be deleted yet' })
+    .getByRole('link', { name: 'till-disk-1' })
+    .click()
+  await actOnRow(page, 'till-disk-1', 'Detach…')
+  await click('Detach')
+  await page.getByRole('row', { name: 'till-disk-1' }).getByText('Free').waitFor()
 })

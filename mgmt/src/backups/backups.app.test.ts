@@ -88,6 +88,7 @@ it('refuses unusable targets, and stores nothing of them', async () => {
   const failureOf = async (more: object) => (await run('/backup-targets', { ...wanted, ...more })).error?.message
   expect(await failureOf({})).toContain('"near" already uses this repository')
   expect(await failureOf({ existing: true, passphrase: 'wrong' })).toContain('does not open')
+  expect(await failureOf({ passphrase: 'quite another passphrase' })).toContain('This location is not empty')
   expect(await failureOf({ existing: true, location: s3('empty') })).toContain('no repository')
   expect(await failureOf({ location: { type: 'nfs', server: 'nas:/private' } })).toContain('denies')
   expect((await send('PATCH', '/backup-targets/near', { location: s3('other') })).message).toContain('not at this')

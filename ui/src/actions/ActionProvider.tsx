@@ -7,6 +7,7 @@ import { useSession, whyDenied } from '../api/can.ts'
 import { list } from '../api/list-queries.ts'
 import { queries } from '../api/queries.ts'
 import { useSites } from '../api/useSites.ts'
+import { mayBeDeleted } from '../components/confirm-deletion.tsx'
 import { useNavigateTo } from '../components/Link.tsx'
 import { viewOf } from '../components/page.ts'
 import { reportFailure } from '../components/useAction.ts'
@@ -97,6 +98,7 @@ export function ActionProvider({ children }: { children: ReactNode }) {
             <OpenDialog key={Math.random()} {...props} onDone={onDone} onClose={() => setDialog(null)} />,
           )
         }
+        if (action.dryRun && !(await mayBeDeleted(item.name, action.dryRun(item)))) return
         if (!(await confirmRequest(catalog, action, { items, item, skipped }, options))) return
         setBusy(now => new Map([...now, ...items.map(({ id }) => [id, action] as const)]))
         try {

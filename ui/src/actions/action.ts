@@ -36,6 +36,8 @@ export type DialogProps<T> = {
 /** A request has to say whether it can do harm, so that none interrupts a guest with a single click. */
 export type Request<T> = {
   run: (item: T) => Promise<unknown>
+  /** The dry run of a removal, which is sent before its question. */
+  dryRun?: (item: T) => Promise<unknown>
   /** Asks what depends on all the items together. Resolves with what to run instead, or with undefined to cancel. */
   prepare?: (items: readonly T[]) => Promise<((item: T) => Promise<unknown>) | undefined>
   /** The message, before the name: "Starting". */

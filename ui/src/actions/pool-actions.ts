@@ -156,6 +156,7 @@ const RETIRE = {
     permission,
     danger: true,
     whyNot: whyNotRemove,
+    dryRun: pool => poolApi.remove(pool, { dryRun: 'true', acceptLoss: 'data' }),
     run: pool => poolApi.remove(pool),
     done: 'Removing',
     question: (name, pool) => ({ title: `Remove ${name}?`, message: removalEffect(pool), typeName: name }),

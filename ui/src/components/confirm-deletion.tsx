@@ -8,6 +8,7 @@ import { TextLink } from './Link.tsx'
 
 /** The kinds whose deletion has a dry run. */
 type Kind =
+  | 'backup-targets'
   | 'networks'
   | 'nvme-subsystems'
   | 'projects'
@@ -33,14 +34,10 @@ function linksTo(users: readonly ResourceRef[]) {
   return links.length > 0 && <ul className="flex flex-col gap-1 wrap-anywhere">{links.slice(0, MAX_LINKS)}</ul>
 }
 
-/** Asks before a deletion. If the service would refuse it, says what is in the way instead, and resolves with false. */
-export async function confirmDeletion(
-  kind: Kind,
-  { id, name }: { id: string; name: string },
-  { action = 'Delete', ...question }: Pick<ConfirmRequest, 'message' | 'typeName'> & { action?: string },
-): Promise<boolean> {
+/** False if the dry run of a deletion is refused, after the user has been told what is in the way. */
+export async function mayBeDeleted(name: string, dryRun: Promise<unknown>): Promise<boolean> {
   try {
-    await api('DELETE', `/${kind}/{id}`, { params: { id }, query: { dryRun: 'true' }, ifMatch: '*' })
+    await dryRun
   } catch (error) {
     const { code, message, details } = toFailure(error)
     // After any other failure, such as from a host of the previous version, the deletion itself is judged.
@@ -55,5 +52,15 @@ export async function confirmDeletion(
       })
     }
   }
-  return await confirm({ title: `${action} ${name}?`, action, ...question })
+  return true
+}
+
+/** Asks before a deletion. If the service would refuse it, says what is in the way instead, and resolves with false. */
+export async function confirmDeletion(
+  kind: Kind,
+  { id, name }: { id: string; name: string },
+  { action = 'Delete', ...question }: Pick<ConfirmRequest, 'message' | 'typeName'> & { action?: string },
+): Promise<boolean> {
+  const dryRun = api('DELETE', `/${kind}/{id}`, { params: { id }, query: { dryRun: 'true' }, ifMatch: '*' })
+  return (await mayBeDeleted(name, dryRun)) && (await confirm({ title: `${action} ${name}?`, action, ...question }))
 }

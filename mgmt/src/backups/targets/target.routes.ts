@@ -1,11 +1,12 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { requestorOf } from '../../core/api/access.ts'
-import { NamedListQuery } from '../../core/api/common.schema.ts'
+import { DryRunQuery, NamedListQuery } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
 import { paginate } from '../../core/api/page.ts'
 import { checkTimeZone } from '../../core/api/schedule-checks.ts'
+import { isDryRun } from '../../core/http/dry-run.ts'
 import { BackupsCopy, BackupsDelete } from '../catalog/backup.schema.ts'
 import { UsbBackupLocation } from '../usb/drive.schema.ts'
 import type { MaintenanceService } from './maintenance.service.ts'
@@ -116,13 +117,15 @@ export function targetRoutes(targets: TargetService, maintenance: MaintenanceSer
     route(`DELETE ${path}/:id`, {
       operationId: 'deleteBackupTarget',
       summary: 'Remove a backup target; its repository is kept',
+      query: DryRunQuery,
+      dryRun: true,
       ifMatch: 'required',
       ...writes('delete'),
       sites: 'open',
-      run: async ({ id, ifMatch }) => {
+      run: async ({ id, ifMatch, request }) => {
         const target = await targets.require(id)
         ifMatch(target.revision)
-        await targets.delete(target)
+        await (isDryRun(request) ? targets.checkRemoval(target) : targets.delete(target))
       },
     })
 

@@ -2,13 +2,14 @@ import { X509Certificate } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { nameTaken } from '../../core/kinds/names.ts'
+import { requireUnused } from '../../core/kinds/references.ts'
 import { newId } from '../../core/lib/id.ts'
 import { pemBlocks } from '../../core/lib/pem.parse.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
 import { type StoredTarget, targetKind } from '../backup.kind.ts'
 import type { Operation } from '../engine/engine.driver.ts'
-import { failure } from '../engine/failure.rules.ts'
+import { failure, failureOf } from '../engine/failure.rules.ts'
 import { within } from '../waiting.ts'
 import type { TargetAccess } from './repositories.ts'
 import { isOfThePast, refuseTakenDrives, targetRef, viewOf } from './target.rules.ts'
@@ -77,7 +78,12 @@ export function createTargetService(context: BackupContext) {
 
   const add = async (id: string, { name, existing, ...config }: BackupTargetCreate, task: TaskContext) => {
     task.log('Testing the location')
-    const found = await probe(config, task)
+    const found = await probe(config, task).catch(error => {
+      if (existing || failureOf(error) !== 'wrong_passphrase') throw error
+      throw invalid(
+        'This location is not empty: it has a repository with another passphrase. Choose an empty one, or add the existing repository with its passphrase.',
+      )
+    })
     if (found === null && existing) throw failure('no_repository')
     if (found !== null && !config.readOnly) await refuseDuplicate(id, found)
     task.log(found === null ? 'Creating the repository' : 'Connecting the existing repository')
@@ -85,8 +91,17 @@ export function createTargetService(context: BackupContext) {
     await measure(await targets.create({ id, name, config: { ...config, repositoryId } }), task.signal)
   }
 
+  const checkRemoval = async (target: StoredTarget): Promise<void> => {
+    const { id, name } = target
+    core.tasks.assertFree(targetRef(target))
+    if ((await context.ports.vmBackups.neededBackups()).some(({ targetId }) => targetId === id))
+      throw new ApiError('in_use', `A VM still runs from a backup on "${name}". Wait until its restore has finished.`)
+    await requireUnused(core.store, targetKind, target)
+  }
+
   return {
     view,
+    checkRemoval,
     measure,
     require: targets.require,
     list: async () => await Promise.all((await targets.list()).map(view)),
@@ -140,11 +155,9 @@ export function createTargetService(context: BackupContext) {
     },
 
     /** The repository and its backups stay. */
-    async delete({ id, name, revision }: StoredTarget): Promise<void> {
-      core.tasks.assertFree(targetRef({ id, name }))
-      if ((await context.ports.vmBackups.neededBackups()).some(({ targetId }) => targetId === id))
-        throw new ApiError('in_use', `A VM still runs from a backup on "${name}". Wait until its restore has finished.`)
-      await targets.delete(id, revision)
+    async delete(target: StoredTarget): Promise<void> {
+      await checkRemoval(target)
+      await targets.delete(target.id, target.revision)
       await store.removeOrphans()
     },
   }

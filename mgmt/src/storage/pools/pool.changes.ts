@@ -3,6 +3,7 @@ import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { refusedOnWitness } from '../../core/api/roles.ts'
+import { requireUnused } from '../../core/kinds/references.ts'
 import { changedMeanwhile } from '../../core/kinds/transaction.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
@@ -11,6 +12,7 @@ import { formerPoolOf } from '../encryption/source.rules.ts'
 import { refuseWithFencing } from '../fencing/fences.ts'
 import { createPoolRecovery } from '../recovery/pool.recovery.ts'
 import { refOf, refuseLocked, refuseUsed, type StorageContext } from '../storage.context.ts'
+import { poolKind } from '../storage.kind.ts'
 import type { PoolCreate, PoolUpdate } from '../storage.schema.ts'
 import type { StoredPool } from '../storage.store.ts'
 import { refuseDuplicateName } from '../types/ceph/ceph.rules.ts'
@@ -38,6 +40,8 @@ export interface PoolChanges {
    * unless VMs use that content or the pool is online on another host.
    */
   remove(id: string, revision: number, requestor: Requestor, options: PoolRemovalOptions): Promise<Task>
+  /** Throws what `remove` would throw before its task. */
+  checkRemoval(id: string, revision: number, options: PoolRemovalOptions): Promise<unknown>
   /** Undoes creations that were interrupted when the service ended, and completes removals. Failures are retried. */
   finishInterrupted(): Promise<void>
 }
@@ -233,6 +237,25 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
     refuseUsed(name, users, 'Detach its disks from these VMs first, or delete the VMs.')
   }
 
+  const checkRemoval = async (id: string, revision: number, options: PoolRemovalOptions) => {
+    const existing = await records.pools.require(id)
+    const source = PoolSource.safeParse(existing.config.source).data
+    if (source === undefined)
+      throw new ApiError(
+        'illegal_state',
+        `"${existing.name}" is on the system disk of its host, and cannot be removed.`,
+      )
+    refuseLocked(context, refOf('pools', existing))
+    const { forget } = options
+    await (forget ? assertCanForget(existing, options) : refuseInUse(existing))
+    await requireUnused(core.store, poolKind, existing)
+    await refuseWithFencing(core.store, existing)
+    if (existing.revision !== revision) throw changedMeanwhile()
+    const isOnline = !forget && (await pools.get(id)).state.status !== 'offline'
+    const mayErase = isOnline ? await checkErasure(context, existing, source) : async () => false
+    return { existing, source, mayErase }
+  }
+
   return {
     async create(wanted, requestor) {
       const input = { ...wanted, source: await withPresets(wanted.source) }
@@ -273,21 +296,10 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       return record
     },
 
+    checkRemoval,
     async remove(id, revision, requestor, options) {
-      const existing = await records.pools.require(id)
-      const source = PoolSource.safeParse(existing.config.source).data
-      if (source === undefined)
-        throw new ApiError(
-          'illegal_state',
-          `"${existing.name}" is on the system disk of its host, and cannot be removed.`,
-        )
-      refuseLocked(context, refOf('pools', existing))
+      const { existing, source, mayErase } = await checkRemoval(id, revision, options)
       const { forget } = options
-      await (forget ? assertCanForget(existing, options) : refuseInUse(existing))
-      await refuseWithFencing(core.store, existing)
-      if (existing.revision !== revision) throw changedMeanwhile()
-      const isOnline = !forget && (await pools.get(id)).state.status !== 'offline'
-      const mayErase = isOnline ? await checkErasure(context, existing, source) : async () => false
       const title = `Remove pool ${existing.name}`
       const spec = { kind: 'pool.remove', title, targets: [refOf('pools', existing)], requestor: requestor.name }
       return await core.tasks.start(spec, async task => {

@@ -47,3 +47,22 @@ it('asks nothing for an export, whose files stay', async () => {
   await remove()
   expect(existsSync(join(root, 'backups/config'))).toBe(true)
 })
+
+it('says in a dry run what keeps a pool or a backup target, and removes neither', async () => {
+  await poolWith({ type: 'nfs', server: 'nas.example', path: '/srv/other' }, [])
+  const location = { type: 'pool', poolId: 'data' }
+  await t.done('/backup-targets', { name: 'kept', location, passphrase: 'a passphrase for the tests' })
+  const schedule = { every: 'day', time: '02:00' }
+  await t.send('POST', '/backup-jobs', { name: 'job', enabled: false, backupTargetId: 'kept', allVms: true, schedule })
+  for (const [path, user] of [
+    ['/backup-targets/kept', '/backup-jobs/job'],
+    ['/pools/data', '/backup-targets/kept'],
+  ] as const) {
+    const refusal = { code: 'in_use', details: { usedBy: [{ id: (await t.send('GET', user)).id }] } }
+    for (const query of ['?dryRun=true', '']) expect(await t.send('DELETE', path + query)).toMatchObject(refusal)
+    await t.send('DELETE', user)
+    expect(await t.send('DELETE', `${path}?dryRun=true`)).toBeFalsy()
+    expect(await t.send('GET', path)).toHaveProperty('config')
+  }
+  await remove()
+})

@@ -1,9 +1,12 @@
+import { z } from 'zod'
+import { accepted } from '../../core/api/accepted.ts'
 import { listedFor } from '../../core/api/access.ts'
-import { listOf, NamedListQuery } from '../../core/api/common.schema.ts'
+import { DryRunQuery, listOf, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
 import { paginateAll } from '../../core/api/page.ts'
+import { isDryRun } from '../../core/http/dry-run.ts'
 import { neverStoreSecret } from '../encryption/encryption.routes.ts'
 import {
   OtherVolumeList,
@@ -137,22 +140,27 @@ export function poolRoutes({
       run: ({ id, by }) => poolChanges.recover(id, by),
     })
 
-    task('DELETE /pools/:id', {
+    route('DELETE /pools/:id', {
       operationId: 'deletePool',
       summary: 'Remove an empty pool and erase its disks',
-      query: PoolRemoval,
+      description: 'A dry run responds with status 204 if nothing is in the way.',
+      query: PoolRemoval.extend(DryRunQuery.shape),
+      response: { 202: TaskAccepted, 204: z.null() },
+      dryRun: true,
       ifMatch: 'required',
       permission: 'storage:write',
       sites: 'open',
       audit: 'pool.delete',
-      about: 'id',
-      run: async ({ id, query, by, ifMatch, request }) => {
+      run: async ({ id, query, by, ifMatch, request, reply }) => {
         const revision = await pools.revisionOf(id)
         ifMatch(revision)
         const forget = query.forget === 'true'
         const others = forget ? await fromOtherHosts<Pool>(request, 'pools') : []
         const isOnlineElsewhere = others.some(pool => pool.id === id && pool.state.status === 'online')
-        return await poolChanges.remove(id, revision, by, { forget, isOnlineElsewhere })
+        const options = { forget, isOnlineElsewhere }
+        if (!isDryRun(request)) return accepted(reply, await poolChanges.remove(id, revision, by, options), id)
+        await poolChanges.checkRemoval(id, revision, options)
+        return reply.code(204).send()
       },
     })
   }

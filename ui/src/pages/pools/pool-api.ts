@@ -74,10 +74,10 @@ export const poolApi = {
       body: { confirm: disk },
     }),
   /** For an offline pool, this also deletes the records of its content. */
-  remove: ({ id, state }: Pool) =>
+  remove: ({ id, state }: Pool, query: { dryRun?: 'true'; acceptLoss?: 'data' } = {}) =>
     api('DELETE', '/pools/{id}', {
       params: { id },
       ifMatch: '*',
-      query: { forget: state.status === 'offline' },
+      query: { ...query, forget: state.status === 'offline' },
     }),
 }

@@ -5,6 +5,7 @@ import { BACKUP_KEYS } from '../../../api/backup-queries.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
 import { Ago } from '../../../components/Ago.tsx'
+import { confirmDeletion } from '../../../components/confirm-deletion.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
 import { Badge } from '../../../ui/Badge.tsx'
@@ -80,7 +81,7 @@ function Actions({ target }: { target: BackupTarget }) {
   const askToRemove = async () => {
     const message =
       'Its backups are kept, but the hosts discard its passphrase. You need the recovery sheet to read them again.'
-    if (await confirm({ title: `Remove ${name}?`, message, action: 'Remove', typeName: name })) remove.mutate()
+    if (await confirmDeletion('backup-targets', target, { message, action: 'Remove', typeName: name })) remove.mutate()
   }
   return (
     <span className="flex justify-end gap-1">
@@ -142,8 +143,8 @@ function cellsOf(target: BackupTarget) {
   const drive = state.drives?.find(({ isInUse }) => isInUse)
   const s3 = config.location.type === 's3' ? config.location : undefined
   return [
-    <span key="name" className="flex max-w-90 flex-col py-2">
-      <span className="flex items-center gap-2 font-medium">
+    <span key="name" className="flex max-w-60 flex-col py-2 2xl:max-w-90">
+      <span className="flex flex-wrap items-center gap-x-2 font-medium wrap-anywhere whitespace-normal">
         {name}
         {drive && <Badge>{drive.name}</Badge>}
         {config.readOnly && <Badge>{s3?.asOf ? `As of ${formatDateTime(s3.asOf)}` : 'Read-only'}</Badge>}
@@ -152,12 +153,16 @@ function cellsOf(target: BackupTarget) {
         {state.address}
       </span>
     </span>,
-    <span key="status" className="flex max-w-80 flex-col gap-1 py-2 whitespace-normal">
+    <span key="status" className="flex max-w-52 flex-col gap-1 py-2 whitespace-normal 2xl:max-w-80">
       <StateBadge {...TARGET_STATUS[state.status]} />
       {state.problem && <span className="text-xs break-words text-ink-2">{state.problem}</span>}
     </span>,
-    formatBytes(state.usage?.usedBytes),
-    formatBytes(state.usage?.freeBytes),
+    <span key="used" className="flex flex-col py-2">
+      {formatBytes(state.usage?.usedBytes)}
+      {typeof state.usage?.freeBytes === 'number' && (
+        <span className="text-xs text-ink-3">{formatBytes(state.usage.freeBytes)} free</span>
+      )}
+    </span>,
     s3?.lockDays ? plural(s3.lockDays, 'day') : 'No',
     state.verifiedAt ? <Ago key="verified" at={state.verifiedAt} /> : 'Never',
     <Actions key="actions" target={target} />,
@@ -169,7 +174,7 @@ export function TargetsTab({ targets }: { targets: readonly BackupTarget[] }) {
     <Card padded={false}>
       <SimpleTable
         label="Backup targets"
-        head={['Name', 'Status', 'Used', 'Free', 'Immutable', 'Last verified', '']}
+        head={['Name', 'Status', 'Used', 'Immutable', 'Last verified', '']}
         empty="No targets."
         rows={targets.map(target => ({ key: target.id, cells: cellsOf(target) }))}
       />
