@@ -1,7 +1,5 @@
-import type { RepositoryPort } from '../backups/repository.port.ts'
 import type { Metrics } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
-import type { MemberPort } from '../core/api/peers.ts'
 import type { Core, Requestor, Service } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
@@ -12,15 +10,13 @@ import { cloneTo } from './clones/vm.clone-elsewhere.ts'
 import { frozenCopier } from './clones/vm.copy-frozen.ts'
 import { type ConsoleSessions, createConsoleSessions } from './console/console-sessions.ts'
 import { createScreenshots } from './console/screenshots.ts'
-import type { ReturningVms } from './context/returning-vms.ts'
-import { type SiteGate, withSiteGate } from './context/start-gate.ts'
+import { withSiteGate } from './context/start-gate.ts'
 import { vmChanges } from './context/vm.changes.ts'
 import { createChecks } from './context/vm.checks.ts'
 import { type VmLists, vmLists } from './context/vm.lists.ts'
 import { RESTORING } from './context/vm.locks.ts'
 import { shownMedia } from './context/vm.media.ts'
 import { BY_THE_SERVICE } from './context/vm.tasks.ts'
-import type { VolumeHolders } from './context/volume-holders.ts'
 import { createCustomiser } from './customisation/customiser.ts'
 import { createWindowsSetupService, type WindowsSetupService } from './customisation/windows/setup.service.ts'
 import { createDeviceService, type DeviceService, type VmWithRevision } from './devices/device.service.ts'
@@ -30,7 +26,7 @@ import { createAdmission } from './failover/admission.ts'
 import { createVmFailover, type VmFailover } from './failover/index.ts'
 import { holdDisputedVms } from './failover/ownership.ts'
 import { createPowerStates } from './failover/power-states.ts'
-import { type FailoverTimes, startAfterFailure } from './failover/start.ts'
+import { startAfterFailure } from './failover/start.ts'
 import { createFolderService, type FolderService } from './folders/folder.service.ts'
 import { createAgents } from './guest/agent.ts'
 import { createGuestService, type GuestService } from './guest/guest.service.ts'
@@ -70,6 +66,7 @@ import { snapshotRecords } from './snapshots/snapshot.store.ts'
 import { createContext, type VmPorts } from './vm.context.ts'
 import type { VmDriver } from './vm.driver.ts'
 import { createObserver } from './vm.observer.ts'
+import type { VmServiceOptions } from './vm.options.ts'
 import type { GuestPort, ImportPort, MemoryUsagePort, MeteringPort, UsagePort } from './vm.port.ts'
 import { type StoredVm, vmRecords } from './vm.store.ts'
 import { usageOf } from './vm.usage.ts'
@@ -145,23 +142,6 @@ export interface VmService
   openConsole: ConsoleSessions['open']
 }
 
-export interface VmServiceOptions {
-  /** How long a guest may take to shut down, in milliseconds. */
-  shutdownMs?: number
-  /** How long the guest of a clone may take until its agent responds. */
-  agentMs?: number
-  failoverTimes?: FailoverTimes | undefined
-  /** Runs before the service starts; the simulator creates its VMs here. */
-  prepare?: (() => Promise<void>) | undefined
-  /** The other hosts of the cluster. */
-  peers?: () => MemberPort
-  repositories?: (() => RepositoryPort) | undefined
-  standbyOf?: VolumeHolders['holderOf']
-  returningVms?: ReturningVms
-  isSuperseded?: () => Promise<boolean>
-  siteGate?: () => SiteGate
-}
-
 function standalone(): never {
   throw new ApiError('illegal_state', 'This host is not in a cluster.')
 }
@@ -198,16 +178,8 @@ export function createVmService(
   const runningIds = () => [...records.all()].map(({ id }) => id).filter(id => observer.get(id)?.power === 'running')
   const notifyUpdated = (id: string) => core.events.resource('vms', id, 'updated')
   const reports = createGuestReports(core.workers, driver, { agentOf, runningIds, notifyUpdated })
-  const checks = createChecks(
-    records,
-    storage,
-    networks,
-    hosts,
-    folders,
-    maintenance,
-    { holderOf, returningVms },
-    reports,
-  )
+  const holders = { holderOf, returningVms }
+  const checks = createChecks(records, storage, networks, hosts, folders, maintenance, holders, reports)
   const { isSuperseded = async () => false } = options
   const around = { placement, protection, isSuperseded, claims: storage.claims }
   const gateContext = { ...around, core, records, driver, snapshotsOf: snapshotStore.ofVm }
