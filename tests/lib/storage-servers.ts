@@ -103,7 +103,8 @@ export class NfsServer extends Server {
    */
   static restart(directory: string, port: number): Promise<NfsServer> {
     for (const clients of globSync(join(directory, 'state/v4recov/node*')))
-      for (let gone = 10; gone < 60; gone++) mkdirSync(join(clients, `192.0.2.${gone}-(6:gone${gone})`), { recursive: true })
+      for (let gone = 10; gone < 60; gone++)
+        mkdirSync(join(clients, `192.0.2.${gone}-(6:gone${gone})`), { recursive: true })
     return NfsServer.run(directory, { address: LOOPBACK, port }, true)
   }
 

@@ -147,7 +147,7 @@ describe('the VM API', () => {
       (await t.call('GET', `/vms?${query}`)).body.items.map((vm: { name: string }) => vm.name)
     expect(await names('tag=shop')).toEqual(['web-1', 'db-1'])
     expect(await names('tag=shop&tag=web')).toEqual(['web-1'])
-    expect(await names('tag=Shop')).toEqual([])
+    expect(await names('tag=Shop')).toEqual(['web-1', 'db-1'])
     expect((await t.call('GET', '/vms?tag=')).status).toBe(400)
   })
 

@@ -19,6 +19,7 @@ export function wordsOfKey(key: string): string {
   const words = name
     .replace(/([a-z])([A-Z])/g, (_, last, first) => `${last} ${first.toLowerCase()}`)
     .replace(/[a-z]+/g, word => WORDS.get(word) ?? word)
+    .replace('cloud init', 'cloud-init settings')
     .replace(/(?<=[a-z])6$/, ' (IPv6)')
   return unit === undefined ? words : `${words} (${unit})`
 }

@@ -25,10 +25,10 @@ test.each([
 })
 
 test.each([
-  [{ userData: IGNITION.slice(0, -1) }, /userData: .* not valid JSON/],
+  [{ userData: IGNITION.slice(0, -1) }, /user data of the cloud-init settings: .* not valid JSON/],
   [{ userData: '{"ignition": null}' }, /no ignition.version/],
   [{ userData: 'variant: fcos\nversion: 1.5.0' }, /Convert it to JSON with Butane/],
-  [{ userData: TALOS, sshKeys: [sshKeyOf('ada')] }, /sshKeys: A Talos configuration/],
+  [{ userData: TALOS, sshKeys: [sshKeyOf('ada')] }, /SSH keys of the cloud-init settings: A Talos configuration/],
   [{ userData: IGNITION, network: { addresses: ['192.0.2.9/24'] } }, /static addresses would have no effect/],
   [{ userData: 'x', rawUserData: true, password: 'sesame' }, /the password would have no effect/],
 ])('%j is refused', async (cloudInit, message) => {

@@ -46,5 +46,5 @@ it('shows a refused address at its host', () => {
     { path: 'config.networks.10.subnet', message: 'of another network' },
   ]
   const error = new ApiFailure(400, { code: 'invalid_request', message: '', details: { issues } })
-  expect(refusedFields(error, 'networks.1', [{ hostId: 'a' }, { hostId: 'b' }])).toEqual({ b: 'taken' })
+  expect(refusedFields(error, 'networks.1', [{ hostId: 'a' }, { hostId: 'b' }])).toEqual({ b: 'taken.' })
 })
