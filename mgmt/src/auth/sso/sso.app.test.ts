@@ -202,7 +202,7 @@ it('refuses settings that cannot work', async () => {
     'The certificate of localhost was not issued by a public CA. Enter the certificate of its CA in Settings → Single sign-on.',
   )
   expect(await message({ ca: 'nonsense' })).toContain('The CA certificate cannot be used')
-  expect(await message({ groups: [{ group: 'x', role: 'root' }] })).toContain('groups')
+  expect(await message({ groups: [{ group: 'x', role: 'root' }] })).toContain('the role of group 1')
   expect((await t.send('GET', SETTINGS, admin)).json()).toMatchObject({ enabled: false, issuer: '' })
   expect((await t.send('GET', SETTINGS, await t.token('operator'))).statusCode).toBe(403)
   const saved = await turnOn({ issuer: `${provider.issuer}/.well-known/openid-configuration` })

@@ -143,7 +143,9 @@ it('waits for the window, takes two VMs of an ESXi host at a time, and cleans up
   const calls = failFromFirstRead()
   const { taskId } = await wave.ask('copy')
   await t.deps().core.workers.idle()
-  expect([calls, await wave.vms()]).toMatchObject([[], Array(3).fill({ step: 'Waiting for the window' })])
+  // The sources of VMs that earlier tests have cut over are watched meanwhile.
+  expect(calls.filter(call => call !== 'status')).toEqual([])
+  expect(await wave.vms()).toMatchObject(Array(3).fill({ step: 'Waiting for the window' }))
   await t.send('PATCH', wave.path, { window: { from: inHours(-1), to: inHours(1) } })
   const retrying = { action: 'copy', problem: 'vCenter is restarting.' }
   await expect.poll(wave.vms, SOON).toMatchObject([retrying, retrying, { step: 'Waiting for its turn' }])
