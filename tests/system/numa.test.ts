@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest'
 import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
+import { testSpec } from '../../mgmt/src/testing/domain-spec.ts'
+import { buildDomain } from '../../mgmt/src/vms/domain-xml/build.ts'
 import { onHostNodes } from '../../mgmt/src/vms/domain-xml/host-nodes.ts'
+import { parseDomain } from '../../mgmt/src/vms/domain-xml/parse.ts'
 import { forOneRun } from '../../mgmt/src/vms/domain-xml/start.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { GUEST_MS, type StageContext } from './context.ts'
@@ -68,7 +71,7 @@ function numaStage(context: StageContext): void {
     await stop(vms[1] as Vm)
   })
 
-  // Under KVM, the code of UEFI and Windows would crash the emulator, so the service refuses to start them there.
+  // Under KVM, the code of UEFI and Windows would crash the emulator, so the service only creates them without it.
   const PRESETS = (['linux', 'windows', 'other'] as const).flatMap(type =>
     (['bios', 'uefi'] as const).map(firmware => [type, firmware] as const),
   )
@@ -80,7 +83,7 @@ function numaStage(context: StageContext): void {
         name: `${guestType}-${firmware}`,
         guestType,
         firmware,
-        hardwareVirtualisation: true,
+        hardwareVirtualisation: false,
         cpus: 1,
         memoryMiB: 1024,
         hugePages: true,
@@ -88,7 +91,11 @@ function numaStage(context: StageContext): void {
         disks: [{ sizeGiB: 1, bus: 'virtio' }],
         nics: [{ networkId: (await context.network('nat')).id, model: 'virtio' }],
       })
-      const { xml } = onHostNodes(forOneRun(await context.virsh(`dumpxml --inactive ${vm.id}`)), NODES)
+      const { disks, nics } = parseDomain(await context.virsh(`dumpxml --inactive ${vm.id}`)).hardware
+      const spec = testSpec({}, { id: vm.id, name: vm.name, disks, nics, cdromPath: null })
+      const definition = buildDomain({ ...spec, config: { ...vm.config, hardwareVirtualisation: true } })
+      const { xml, pages } = onHostNodes(forOneRun(definition), NODES)
+      await context.run(`echo ${pages.get(1)} >/sys/devices/system/node/node1/hugepages/hugepages-2048kB/nr_hugepages`)
       await context.run(`virsh -q create --paused /dev/stdin <<'END'\n${xml.trim()}\nEND`, GUEST_MS)
       const kvm = await context.virsh(`qemu-monitor-command ${vm.id} --hmp 'info kvm'`)
       const confinement = await context.run(`cat /proc/$(cat /run/libvirt/qemu/${vm.name}.pid)/attr/current`)
