@@ -43,6 +43,8 @@ export const cpuSeconds = (): number => (process.cpuUsage().user + process.cpuUs
 
 /** Rejects when one input exceeds a limit. */
 function watch(counters: Uint32Array, cleanup: DisposableStack): Promise<never> {
+  // Earlier tests in the same process may have left much memory behind.
+  const residentBefore = process.memoryUsage.rss()
   return new Promise((_, reject) => {
     let since = { seed: -1, cpu: 0, wall: 0 }
     const timer = setInterval(() => {
@@ -50,7 +52,7 @@ function watch(counters: Uint32Array, cleanup: DisposableStack): Promise<never> 
       if (now.seed !== since.seed) since = now
       if (now.cpu - since.cpu > MAX_CPU_SECONDS) reject(new Error(`more than ${MAX_CPU_SECONDS} s of CPU time`))
       if (now.wall - since.wall > MAX_WALL_SECONDS) reject(new Error(`no result after ${MAX_WALL_SECONDS} s`))
-      if (process.memoryUsage.rss() > MAX_RESIDENT_MIB * 2 ** 20)
+      if (process.memoryUsage.rss() - residentBefore > MAX_RESIDENT_MIB * 2 ** 20)
         reject(new Error(`more than ${MAX_RESIDENT_MIB} MiB of memory`))
     }, WATCH_MS)
     cleanup.defer(() => clearInterval(timer))
