@@ -341,10 +341,12 @@ it('keeps the addresses of a VM known, unless its power or its adapters change',
   await web.apply({})
   const addressesAfter = async (config: Values) =>
     ((await web.plan(config)).after.state as Values | undefined)?.addresses
-  const addresses = await addressesAfter({})
-  expect(addresses).not.toEqual([])
-  for (const config of [{ tags: ['a'] }, { memory_mib: 4096 }, { nics: [{ network_id: 'nat', name: 'front' }] }])
-    expect(await addressesAfter(config)).toEqual(addresses)
+  for (const config of [{ tags: ['a'] }, { memory_mib: 4096 }, { nics: [{ network_id: 'nat', name: 'front' }] }]) {
+    // The guest may report a further address at any time.
+    const { before, after } = await web.plan(config)
+    const [known, planned] = [before, after].map(values => (values.state as Values | undefined)?.addresses)
+    expect([planned, planned]).toEqual([known, expect.arrayContaining([expect.any(String)])])
+  }
   for (const config of [{ power: 'off' }, { nics: [{ network_id: 'uplink' }] }, { wait_for_subnet: '2001:db8::/32' }])
     expect(await addressesAfter(config)).toBeUndefined()
   expect(await web.refusal({ wait_for_subnet: '10.0.0.0' })).toContain('must be a subnet')
