@@ -54,7 +54,8 @@ function poolsStage(context: StageContext): void {
     contents: () =>
       context.run(
         `find /run/limiquantix-pools -type f; lvm lvs -o lv_name 2>/dev/null
-        rbd --conf /var/lib/ceph/ceph.conf ls --pool "$(ls /dev/rbd)" 2>/dev/null`,
+        export CEPH_CONF=/var/lib/ceph/ceph.conf
+        for pool in $(ceph osd pool ls 2>/dev/null); do rbd ls --pool "$pool" 2>/dev/null; done`,
         SLOW_MS,
       ),
   })
