@@ -186,6 +186,9 @@ it('a snapshot is taken with its preset name, and deleted in the list of all', a
   await page.getByRole('dialog').getByRole('button', { name: 'Take snapshot' }).click()
   await page.getByRole('dialog').waitFor({ state: 'detached' })
   await has('made', 'off')
+  // It is measured a moment later, and an open list only asks once a minute.
+  const isMeasured = async () => /"sizeBytes":\d/.test(JSON.stringify(await at.api.get('/api/v1/snapshots')))
+  await expect.poll(isMeasured, { timeout: 60_000 }).toBe(true)
   await navigate(page, 'Virtual machines', 'Snapshots')
   const row = page.getByRole('row', { name: /^Snapshot \d{4}-.* made [\d.]+ \w*B/ })
   await row.getByRole('button', { name: /^Delete/ }).click()

@@ -24,7 +24,7 @@ export const SETTINGS_FORMS: Record<string, EditForm> = {
     source: 'settings/RecycleBinTab',
     open: ['/settings?tab=recycle-bin'],
     mine: ['Keep deleted items for', '48', { hours: 48 }],
-    theirs: ['PUT', '/settings/recycle-bin', { exemptProjectIds: ['00000000-0000-7000-8000-000000000001'] }],
+    theirs: ['PUT', '/settings/recycle-bin', { hours: 24, exemptProjectIds: ['00000000-0000-7000-8000-000000000001'] }],
   },
   'the retention of the audit log': {
     source: 'audit/RetentionDialog',
