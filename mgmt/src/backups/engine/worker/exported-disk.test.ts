@@ -8,7 +8,7 @@ const list = { sizeBytes: 200 * MIB, chunkBytes: MIB, count: 200, idAt: String }
 
 it.each([
   [false, 4],
-  [true, 48],
+  [true, 64],
 ])('with isCopied %s, reads %i MiB ahead, fetches each chunk once, and keeps few at the end', async (isCopied, mib) => {
   const fetched: Buffer[] = []
   const disk = exportedDisk(list, async () => fetched[fetched.push(Buffer.alloc(MIB)) - 1] as Buffer, { isCopied })

@@ -6,7 +6,7 @@ import { ChunkCache } from './chunk-cache.ts'
 
 const CACHE_BYTES = 16 * 1024 ** 2
 /** Hides the latency of the target from a sequential reader. */
-const READ_AHEAD_BYTES = { guest: 4 * 1024 ** 2, copy: 48 * 1024 ** 2 }
+const READ_AHEAD_BYTES = { guest: 4 * 1024 ** 2, copy: 64 * 1024 ** 2 }
 /** Limits the search for the end of an extent, which would otherwise cross the whole disk for each small change. */
 const RUN_BYTES = 16 * 1024 ** 2
 
