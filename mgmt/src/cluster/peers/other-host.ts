@@ -4,7 +4,7 @@ import { compareVersions } from '../../core/lib/version.rules.ts'
 import type { Store } from '../../core/store/store.ts'
 import { chargeOfPlanned } from '../../host/memory/charge.rules.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
-import { whyCpuCannotContinue } from '../../model/hardware/cluster-cpu.rules.ts'
+import { isSameForGuests, whyCpuCannotContinue } from '../../model/hardware/cluster-cpu.rules.ts'
 import { whyCannotPin } from '../../model/hardware/cpu-layout.rules.ts'
 import { neededCpuLevel } from '../../model/hardware/cpu-level.rules.ts'
 import { whyHostCannotRun } from '../../model/hardware/presets.rules.ts'
@@ -123,8 +123,9 @@ function whyNotWhileRunning(
 ): string | undefined {
   // QEMU understands the memory that an earlier version sends, but not the other way round.
   if (isOlder(host, hosts, hostId)) return 'has an older version, which cannot take a running VM: update it first'
-  const cpu = hosts.find(({ id }) => id === hostId)?.state.cpu.model
-  if (running?.needsSameCpu && host.state.cpu.model !== cpu)
+  const source = hosts.find(({ id }) => id === hostId)
+  const cpuOf = ({ id, state }: Host) => ({ ...state.cpu, guestCpu: guestCpus.get(id) })
+  if (running?.needsSameCpu && !(source && isSameForGuests(cpuOf(source), cpuOf(host))))
     return 'has another processor, and this VM uses all features of the current one'
   const { onKvm, layout = {} } = running ?? {}
   return (
