@@ -93,7 +93,14 @@ function numaStage(context: StageContext): void {
       })
       const { disks, nics } = parseDomain(await context.virsh(`dumpxml --inactive ${vm.id}`)).hardware
       const spec = testSpec({}, { id: vm.id, name: vm.name, disks, nics, cdromPath: null })
-      const config = { ...vm.config, disks: [], nics: [], cloudInit: undefined, hardwareVirtualisation: true }
+      const config = {
+        ...vm.config,
+        disks: [],
+        nics: [],
+        cloudInit: undefined,
+        customisation: undefined,
+        hardwareVirtualisation: true,
+      }
       const definition = buildDomain({ ...spec, config })
       const { xml, pages } = onHostNodes(forOneRun(definition), NODES)
       await context.run(`echo ${pages.get(1)} >/sys/devices/system/node/node1/hugepages/hugepages-2048kB/nr_hugepages`)
