@@ -57,7 +57,7 @@ function mirrorsStage(context: StageContext): void {
     const { page } = context.visitor
     await page.goto(`/pools/${(await pool('thin')).id}`)
     await page.getByRole('button', { name: 'Replace disk' }).click()
-    await page.getByRole('radio', { name: /, C$/ }).click()
+    await page.getByRole('radio', { name: /, C, hard disk$/ }).click()
     await context.visitor.screenshot('replacing a mirrored disk')
     await page.getByRole('button', { name: 'Replace', exact: true }).click()
     await page.getByRole('dialog').waitFor({ state: 'detached' })
