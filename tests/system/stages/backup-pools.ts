@@ -67,10 +67,11 @@ export function backupPoolsStage(backups: BackupRequests, pool: BlockPool) {
       await expectRead('the changed, all')
     })
 
-    it('is restored in place, and its snapshot is deleted with it', async () => {
+    it('is restored in place, and its snapshot is purged with it', async () => {
       await write()
       await expectDisks(backups, await backups.restore(backup, { replaceVmId: vm.id }), backup.content)
       expect((await vm.volume()).config.poolId).toBe(poolIds[0])
+      await context.emptyBin()
       expect(await snapshots()).toBe(0)
     })
   })
