@@ -67,8 +67,14 @@ export class Visitor {
   private constructor(context: BrowserContext, page: Page) {
     this.context = context
     this.page = page
+    // A confirmation ends the old connection. Chromium fails what it was about to send there, and the UI repeats it.
+    let confirmedAt = Number.NEGATIVE_INFINITY
+    page.on('request', request => {
+      if (request.url().endsWith('/actions/confirm')) confirmedAt = performance.now()
+    })
     page.on('console', message => {
       const text = message.text()
+      if (text.includes('net::ERR_FAILED') && performance.now() - confirmedAt < 10_000) return
       if (message.type() === 'error' && !RESPONSIVE.test(text) && !OF_OTHERS.test(text))
         this.problems.push(`console: ${text} ${message.location().url}`.trim())
     })

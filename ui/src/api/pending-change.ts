@@ -4,6 +4,8 @@ import { toFailure } from './errors.ts'
 
 /** The service closes a connection that is too old to confirm a change; the browser's next request opens a new one. */
 const ATTEMPTS = 4
+/** A request can fail without a response while its connection is being closed. */
+const REPEATED = ['new_connection_required', 'network']
 
 /** Confirms a pending change. The connection has to be newer than the change. @throws ApiFailure */
 export async function confirmChange(id: string): Promise<Change> {
@@ -11,7 +13,7 @@ export async function confirmChange(id: string): Promise<Change> {
     try {
       return await api('POST', '/changes/{id}/actions/confirm', { params: { id } })
     } catch (error) {
-      if (attempt === ATTEMPTS || toFailure(error).code !== 'new_connection_required') throw error
+      if (attempt === ATTEMPTS || !REPEATED.includes(toFailure(error).code)) throw error
     }
   }
 }

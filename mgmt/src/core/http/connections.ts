@@ -45,8 +45,8 @@ export function recordConnectionTimes(app: FastifyInstance): void {
   app.decorateRequest('endConnection', function (this: FastifyRequest, reply: FastifyReply) {
     const raw: unknown = this.raw
     if (!isHttp2(raw)) return void reply.header('connection', 'close')
-    const { session } = raw.stream
-    reply.raw.once('close', () => session?.close())
+    // Ahead of the response: Chromium fails a request that it has assigned to a connection when that goes away.
+    raw.stream.session?.close()
   })
 }
 
