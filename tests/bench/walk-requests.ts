@@ -88,6 +88,8 @@ export async function readsOf(api: ApiClient): Promise<{ steps: Map<string, Step
   return { steps, skipped }
 }
 
+export const FLOOD = 'refuse 70,000 unknown keys'
+
 /** The changes that users make most, each until its task has ended. */
 export function changesOf(api: ApiClient): Map<string, Step> {
   const ended = async (response: Promise<{ taskId?: string } | undefined>) => {
@@ -103,6 +105,7 @@ export function changesOf(api: ApiClient): Map<string, Step> {
     disks: [{ sizeGiB: 1, poolId: 'shared' }],
     nics: [{ networkId: 'vlan-0' }],
   }
+  const unknownKeys = Object.fromEntries(Array.from({ length: 70_000 }, (_, index) => [`k${index}`, 0]))
   return new Map<string, Step>([
     ['create a VM', run => post('/vms', { ...vm, name: `new-${run}` })],
     ['start it', run => post(`/vms/new-${run}/actions/start`)],
@@ -118,6 +121,7 @@ export function changesOf(api: ApiClient): Map<string, Step> {
       'rename a folder',
       run => change('PATCH', `/folders/${run ? `renamed-${run - 1}` : 'folder-0'}`, { name: `renamed-${run}` }),
     ],
+    [FLOOD, () => api.call('POST', `${BASE}/vms`, { body: unknownKeys })],
     ['verify the audit log', () => post('/audit/actions/verify')],
     [
       'shorten its retention',

@@ -7,7 +7,7 @@ import { type Figure, figure } from './goals.ts'
 import { sized } from './scale.ts'
 import { type Cost, costOf } from './stalls.ts'
 import { benchClients } from './walk-clients.ts'
-import { changesOf, readsOf, type Step } from './walk-requests.ts'
+import { changesOf, FLOOD, readsOf, type Step } from './walk-requests.ts'
 
 const [SMALL, LARGE] = sized([1_000, 10_000], [10, 20])
 const RUNS = sized(3, 1)
@@ -136,6 +136,11 @@ function figuresOf(small: Walked, large: Walked): Figure[] {
       },
       cpuOf(large, 'GET /backups?limit=50'),
       { atMost: 30 },
+    ),
+    figure(
+      { key: 'walk.flood', what: 'refusal of 70,000 unknown keys', goal: '≤ 50 ms', unit: 'ms', note: 'its stall' },
+      small.costs.get(FLOOD)?.stallMs ?? Number.NaN,
+      { atMost: 50 },
     ),
     figure(
       {

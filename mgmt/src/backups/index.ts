@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { mapInSlices } from '../core/lib/in-slices.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import type { Problem } from '../monitoring/alerts/problems.rules.ts'
 import { screenshotsIn } from '../system/files/screenshots.ts'
@@ -56,7 +57,7 @@ async function problemsIn(store: BackupStore): Promise<Problem[]> {
   const targets = await store.targets.list()
   if (targets.length === 0) return []
   const [inventory, now] = [await store.inventory(), Date.now()]
-  const problems = (await store.jobs.list()).flatMap(job => jobProblems(job, inventory, now))
+  const problems = (await mapInSlices(await store.jobs.list(), 1, job => jobProblems(job, inventory, now))).flat()
   for (const target of targets) problems.push(...targetProblems(target, await store.statusOf(target.id), now))
   return problems
 }

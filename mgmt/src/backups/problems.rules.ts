@@ -1,6 +1,6 @@
 import type { Problem } from '../monitoring/alerts/problems.rules.ts'
 import type { StoredJob, StoredTarget, TargetStatus } from './backup.kind.ts'
-import { type Inventory, jobRef, type Member, membersOf, overdueMembers } from './jobs/job.rules.ts'
+import { type Inventory, jobRef, type Member, membersOf, overdueAmong } from './jobs/job.rules.ts'
 import { whyIncomplete } from './jobs/selection.rules.ts'
 import { shortList } from './names.rules.ts'
 import { findingsOf, targetRef } from './targets/target.rules.ts'
@@ -12,7 +12,7 @@ export function jobProblems(job: StoredJob, inventory: Inventory, now: number): 
   if (!job.config.enabled) return []
   const members = membersOf(job, inventory)
   const failed = members.filter(({ attempt }) => attempt?.error)
-  const overdue = overdueMembers(job, inventory, now)
+  const overdue = overdueAmong(members, job, now)
   const where = { kind: 'backup', resource: jobRef(job), page: '/backups' } as const
   const problems: Problem[] = []
   const gap = whyIncomplete(job.config, members.length, inventory)

@@ -3,11 +3,11 @@ import type { ResourceRef } from '../core/api/common.schema.ts'
 import type { Change } from '../core/loss/judge.ts'
 import { type Loss, Protection } from '../core/loss/loss.schema.ts'
 import { hasTag } from '../model/vms/tags.rules.ts'
-import { candidateOf, groupsOf } from '../network/security/membership.rules.ts'
+import { candidateOf, membershipIn } from '../network/security/membership.rules.ts'
 import { plainText } from '../storage/volumes/intent.rules.ts'
 import { volumesOf } from '../vms/migration/migration.rules.ts'
 import { verdictOf } from '../vms/obstacles/verdict.rules.ts'
-import { concernedBy, partOf, type RecordOf, vmWith, type World, worldAfter } from './world.rules.ts'
+import { concernedBy, foldersOf, partOf, type RecordOf, vmWith, type World, worldAfter } from './world.rules.ts'
 
 /** What protects a VM, and what a change takes away. Pure. */
 
@@ -24,9 +24,10 @@ export interface Protections extends Record<Protection, boolean> {
 const isPoolEncrypted = ({ pools }: World, poolId = '') => pools.get(poolId)?.config.source?.encrypted === true
 const isVolumeEncrypted = (world: World, id: string) => isPoolEncrypted(world, world.volumes.get(id)?.config.poolId)
 
-function isFiltered({ groups }: World, vm: Vm): boolean {
-  const own = groupsOf([...groups.values()], candidateOf(vm))
-  return own.some(({ config }) => config.mode === 'enforce')
+/** Returns whether a VM is in a group that enforces its rules. */
+function filterOf({ groups }: World): (vm: Vm) => boolean {
+  const groupsOfVm = membershipIn([...groups.values()].filter(({ config }) => config.mode === 'enforce'))
+  return vm => groupsOfVm(candidateOf(vm)).length > 0
 }
 
 /** The volumes, images and networks of a VM that only one host has. */
@@ -68,7 +69,7 @@ function obstacleOf(world: World, vm: Vm, snapshots: readonly RecordOf<'snapshot
 /** By the id of the VM. */
 export function protectionsOf(world: World, vms: readonly Vm[]): Map<string, Protections> {
   const ids = new Set(vms.map(({ id }) => id))
-  const folders = Array.from(world.folders.values(), ({ id, name, config }) => ({ id, name, ...config }))
+  const folders = foldersOf(world)
   const selections = [...world.jobs.values()]
     .filter(({ config }) => config.enabled)
     .flatMap(({ config }) => selectVms(config, vms, folders).map(({ id }) => ({ id, job: config })))
@@ -81,6 +82,7 @@ export function protectionsOf(world: World, vms: readonly Vm[]): Map<string, Pro
       .map(({ config }) => config.vmId),
   )
 
+  const isFiltered = filterOf(world)
   const of = (vm: Vm): Protections => {
     const { disks } = vm.config
     // The volume of a disk that is being removed is deleted first.
@@ -92,7 +94,7 @@ export function protectionsOf(world: World, vms: readonly Vm[]): Map<string, Pro
     const obstacle = world.hasFailover ? obstacleOf(world, vm, snapshotsOf.get(vm.id) ?? []) : null
     return {
       backup: jobs.length > 0,
-      filter: isFiltered(world, vm),
+      filter: isFiltered(vm),
       encryption: volumeIds.length > 0 && !hasPlainDisk,
       failover: world.hasFailover && obstacle === null,
       replica: replicated.has(vm.id),
@@ -139,7 +141,7 @@ function lossesOfOther(before: World, after: World, change: Change): Loss[] {
   }
   const [vm, copy] = part === 'vms' ? [before.vms.get(copyOf ?? ''), after.vms.get(id)] : []
   // A copy joins the groups that name its source.
-  if (!vm || !copy || !isFiltered(before, vm) || isFiltered(after, { ...copy, id: vm.id })) return []
+  if (!vm || !copy || !filterOf(before)(vm) || filterOf(after)({ ...copy, id: vm.id })) return []
   const message = `The copy of "${vm.name}" would not be filtered by a security group.`
   return [{ kind: 'filter', resource: refOf('vms', vm), message }]
 }

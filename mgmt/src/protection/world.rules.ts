@@ -1,4 +1,5 @@
 import { jobKind } from '../backups/backup.kind.ts'
+import { selectVms } from '../backups/jobs/selection.rules.ts'
 import type { Kind, ResourceOf } from '../core/kinds/declarations.ts'
 import type { Change } from '../core/loss/judge.ts'
 import { replicationKind } from '../disaster-recovery/replication/replication.kind.ts'
@@ -6,6 +7,7 @@ import { standbyKind } from '../disaster-recovery/standby/standby.kind.ts'
 import { folderKind } from '../model/folders/folder.kind.ts'
 import { vmKind } from '../model/vms/vm.kind.ts'
 import { networkKind } from '../network/network.kind.ts'
+import { candidateOf, isInGroup } from '../network/security/membership.rules.ts'
 import { securityGroupKind } from '../network/security/security-group.kind.ts'
 import { imageKind, poolKind, volumeKind } from '../storage/storage.kind.ts'
 import { snapshotKind } from '../vms/snapshots/snapshot.kind.ts'
@@ -63,6 +65,17 @@ const keepingInSnapshots = ({ snapshots }: World, volumeId: string): string[] =>
 
 export const vmWith = ({ vms }: World, volumeId: string) => vms.values().find(vm => hasVolume(vm, volumeId))
 
+export const foldersOf = ({ folders }: World) =>
+  Array.from(folders.values(), ({ id, name, config }) => ({ id, name, ...config }))
+
+/** A job without the settings that only say when and how it runs. */
+const coverageOf = ({
+  schedule: _,
+  retention: _retention,
+  bandwidthMiBps: _limit,
+  ...job
+}: RecordOf<'jobs'>['config']) => JSON.stringify(job)
+
 /** The ids of the VMs whose protections a change of `world` can affect. */
 export function concernedBy(world: World, change: Change): string[] {
   const { id, record } = change
@@ -86,6 +99,22 @@ export function concernedBy(world: World, change: Change): string[] {
       return configs('snapshots').flatMap(config => config?.vmId ?? [])
     case 'replications':
       return configs('replications').flatMap(config => config?.vmId ?? [])
+    case 'jobs': {
+      const [vms, folders] = [[...world.vms.values()], foldersOf(world)]
+      const [before, after] = configs('jobs')
+      if (before && after && coverageOf(before) === coverageOf(after)) return []
+      return [before, after].flatMap(job => (job ? selectVms(job, vms, folders) : [])).map(vm => vm.id)
+    }
+    case 'groups': {
+      const known = world.groups.get(id)
+      const versions = [known, record && { ...known, ...record }] as (RecordOf<'groups'> | undefined)[]
+      const isMember = (vm: RecordOf<'vms'>) => versions.some(group => group && isInGroup(group, candidateOf(vm)))
+      return [...world.vms.values()].filter(isMember).map(vm => vm.id)
+    }
+    case 'folders': {
+      const [before, after] = configs('folders')
+      return before && after && before.parentId === after.parentId ? [] : [...world.vms.keys()]
+    }
     default:
       return [...world.vms.keys()]
   }

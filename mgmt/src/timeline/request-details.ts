@@ -121,6 +121,8 @@ export function observeRequests(
       const seen = observed.get(request)
       if (seen === undefined) return { objects: [], changes: [] }
       const { objects, related = [], names, before } = seen
+      // An invalid body can have any size and shape, and nothing was done with it.
+      if (status === 400) return { objects: [...objects, ...related], changes: [] }
       const [response, body] = [parse(payload), settingsOf(request.body)]
       const inGuest = guestDetailsOf(request.routeOptions.config.audit, { ...settingsOf(request.query), ...body })
       if (status >= 400)

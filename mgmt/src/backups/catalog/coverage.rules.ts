@@ -1,7 +1,7 @@
 import type { StoredJob } from '../backup.kind.ts'
 import type { StoredBackup } from '../engine/engine.driver.ts'
 import { holdsIn } from '../holds/hold.rules.ts'
-import { type Inventory, type Member, membersOf, overdueMembers } from '../jobs/job.rules.ts'
+import { type Inventory, type Member, membersOf, overdueAmong } from '../jobs/job.rules.ts'
 import { datesIn, newestFirst } from '../jobs/retention.rules.ts'
 import { Backup, type BackupCoverage } from './backup.schema.ts'
 
@@ -54,9 +54,14 @@ export function coverageOf(
   const names = new Map(inventory.vms.map(({ id, name }) => [id, name]))
   const counted = backups.filter(({ vmId, lineage }) => lineage !== 'other' || !names.has(vmId))
   const backupsByVm = Map.groupBy(newestFirst(counted), ({ vmId }) => vmId)
-  const selected = jobs.filter(({ config }) => config.enabled).flatMap(job => membersOf(job, inventory))
-  const membersByVm = Map.groupBy(selected, ({ vm }) => vm.id)
-  const overdue = new Set(jobs.flatMap(job => overdueMembers(job, inventory, now)).map(({ vm }) => vm.id))
+  const selected = jobs.filter(({ config }) => config.enabled).map(job => ({ job, members: membersOf(job, inventory) }))
+  const membersByVm = Map.groupBy(
+    selected.flatMap(({ members }) => members),
+    ({ vm }) => vm.id,
+  )
+  const overdue = new Set(
+    selected.flatMap(({ job, members }) => overdueAmong(members, job, now)).map(({ vm }) => vm.id),
+  )
   return [...new Set([...names.keys(), ...backupsByVm.keys()])].map(id => {
     // A copy on a second target is the same backup.
     const own = (backupsByVm.get(id) ?? []).filter((each, index, all) => each.time !== all[index - 1]?.time)

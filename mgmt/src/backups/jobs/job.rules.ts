@@ -51,12 +51,10 @@ export function dueMembers(job: StoredJob, inventory: Inventory, now: number): M
 }
 
 /** The VMs without a successful backup since a run that was due long enough ago. */
-export function overdueMembers(job: StoredJob, inventory: Inventory, now: number): Member[] {
+export function overdueAmong(members: readonly Member[], job: StoredJob, now: number): Member[] {
   if (!job.config.enabled) return []
   const { last } = dueAround(job.config.schedule, now - GRACE_MS)
-  return membersOf(job, inventory).filter(
-    ({ vm, attempt }) => latest([attempt?.succeededAt, job.createdAt, vm.createdAt], now) < last,
-  )
+  return members.filter(({ vm, attempt }) => latest([attempt?.succeededAt, job.createdAt, vm.createdAt], now) < last)
 }
 
 /** A failed test is repeated with each backup. Half a day of slack keeps a daily test from slipping to every other day. */

@@ -1,6 +1,6 @@
 import { DEFAULT_PROJECT_ID } from '../api/project-id.ts'
 import type { Entry, Store } from '../store/store.ts'
-import { type Declaration, declarationOf } from './registry.ts'
+import { type Declaration, declarationOf, ownsPrefix } from './registry.ts'
 
 /** Prefix of everything that is stored. */
 export const ALL_RECORDS = '/limiquantix/v1/'
@@ -16,8 +16,10 @@ export const isKeyOf = (declaration: Keyed, key: string): boolean =>
   declarationOf(key.slice(ALL_RECORDS.length))?.key === declaration.key
 
 /** The entries of a declaration whose ids start with `idPrefix`, in the order of their ids. */
-export const entriesOf = async (store: Store, declaration: Keyed, idPrefix = ''): Promise<Entry[]> =>
-  (await store.list(keyOf(declaration, idPrefix))).entries.filter(({ key }) => isKeyOf(declaration, key))
+export async function entriesOf(store: Store, declaration: Keyed, idPrefix = ''): Promise<readonly Entry[]> {
+  const { entries } = await store.list(keyOf(declaration, idPrefix))
+  return ownsPrefix(declaration.key) ? entries : entries.filter(({ key }) => isKeyOf(declaration, key))
+}
 
 const parsed = new WeakMap<Keyed, WeakMap<Entry, unknown>>()
 

@@ -44,3 +44,7 @@ export function declarationOf(path: string): Declaration | undefined {
   const prefix = prefixes.get(firstSegment(path))?.find(each => path.startsWith(each))
   return declarations.get(path) ?? declarations.get(prefix ?? '')
 }
+
+/** Whether every path that begins with this key is its own. */
+export const ownsPrefix = (key: string): boolean =>
+  isPrefix(key) && ![...declarations.keys()].some(other => other !== key && other.startsWith(key))

@@ -1,4 +1,12 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setImmediate } from 'node:timers/promises'
+
+let lastTurn = Promise.resolve()
+
+/** Loops that run at the same time take turns, or their slices would add up to one long stall. */
+function nextTurn(): Promise<void> {
+  lastTurn = lastTurn.then(() => setImmediate())
+  return lastTurn
+}
 
 /**
  * The items, with a turn of the event loop after each `size` of them. A loop whose awaits all resolve at once, as reads of

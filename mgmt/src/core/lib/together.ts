@@ -1,4 +1,4 @@
-import { inTurns } from './in-turn.ts'
+import { inSlices } from './in-slices.ts'
 
 /**
  * Waits for all of these. Rejects with the first error, but only after all have settled, so the caller can safely
@@ -13,8 +13,15 @@ export async function together<const T extends readonly Promise<unknown>[]>(
 
 /** Runs `work` for one item after another. A failure does not stop the rest: the first error is thrown at the end. */
 export async function oneByOne<T>(items: Iterable<T>, work: (item: T) => unknown): Promise<void> {
-  const inTurn = inTurns()
-  await together([...items].map(item => inTurn(async () => await work(item))))
+  const errors: unknown[] = []
+  for await (const item of inSlices([...items], 500)) {
+    try {
+      await work(item)
+    } catch (error) {
+      errors.push(error)
+    }
+  }
+  if (errors.length > 0) throw errors[0]
 }
 
 /** `oneByOne` for steps that do not depend on each other. */

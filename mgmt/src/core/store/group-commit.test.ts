@@ -40,3 +40,17 @@ it('a commit that fails does not affect the others of its group', async () => {
   expect((await store.list('/')).entries.map(({ key }) => key)).toEqual(['/a', '/d'])
   await store.close()
 })
+
+it('runs a crowd in several groups, in its order, and all of them at a flush', async () => {
+  const groups: number[][] = []
+  const { add, flush } = grouped((requests: number[]) => {
+    groups.push(requests)
+    return requests.map(result => ({ result }))
+  })
+  const crowd = Array.from({ length: 600 }, (_, index) => index)
+  expect(await Promise.all(crowd.map(add))).toEqual(crowd)
+  const waiting = crowd.map(add)
+  flush()
+  expect(groups.map(({ length }) => length)).toEqual([250, 250, 100, 250, 250, 100])
+  await Promise.all(waiting)
+})

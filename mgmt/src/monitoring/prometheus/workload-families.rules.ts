@@ -1,5 +1,5 @@
 import type { StoredJob } from '../../backups/backup.kind.ts'
-import { type Inventory, membersOf, overdueMembers } from '../../backups/jobs/job.rules.ts'
+import { type Inventory, membersOf, overdueAmong } from '../../backups/jobs/job.rules.ts'
 import type { ProjectQuota, QuotaItem } from '../../core/quotas/quota.schema.ts'
 import type { Family } from './exposition.rules.ts'
 import { families } from './families.rules.ts'
@@ -13,10 +13,13 @@ export function backupFamilies(
   hostIds: readonly string[],
   now: number,
 ): Family[] {
-  const all = jobs.map(job => ({
-    labels: { backup_job: job.name, id: job.id },
-    of: { job, members: membersOf(job, inventory), overdue: overdueMembers(job, inventory, now) },
-  }))
+  const all = jobs.map(job => {
+    const members = membersOf(job, inventory)
+    return {
+      labels: { backup_job: job.name, id: job.id },
+      of: { job, members, overdue: overdueAmong(members, job, now) },
+    }
+  })
   const own = all
     .flatMap(({ of }) => of.members)
     .filter(({ vm }) => hostIds.includes(vm.hostId))

@@ -2,10 +2,11 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
+import { mapInSlices } from '../../core/lib/in-slices.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
 import { networkRecords } from '../network.store.ts'
 import { checkMandatory } from './mandatory.rules.ts'
-import { canFilter, type Group, isInGroup, trunkRefusal } from './membership.rules.ts'
+import { candidateOf, canFilter, type Group, isInGroup, membershipIn, trunkRefusal } from './membership.rules.ts'
 import { securityGroupKind } from './security-group.kind.ts'
 import type { SecurityGroup, SecurityRule } from './security-group.schema.ts'
 
@@ -28,8 +29,7 @@ function refuseUnspecified(rules: readonly SecurityRule[] = [], stored: readonly
 export function createSecurityGroupService(core: Core) {
   const [vms, networks] = [readKind(core.store, vmKind), networkRecords(core)]
   type Vms = Awaited<ReturnType<typeof vms.list>>
-  const membersIn = (all: Vms, group: Group) =>
-    all.filter(({ id, projectId, config }) => isInGroup(group, { vmId: id, projectId, tags: config.tags }))
+  const membersIn = (all: Vms, group: Group) => all.filter(vm => isInGroup(group, candidateOf(vm)))
 
   const refuseTrunks = async (group: Group) => {
     const trunks = (await networks.list()).filter(each => !canFilter(each.config.network))
@@ -48,6 +48,9 @@ export function createSecurityGroupService(core: Core) {
     async view(groups): Promise<SecurityGroup[]> {
       const all = await vms.list()
       const existing = new Set(all.map(({ id }) => id))
+      const groupsOfVm = membershipIn(groups)
+      const memberships = await mapInSlices(all, 2_000, vm => groupsOfVm(candidateOf(vm)))
+      const members = Map.groupBy(memberships.flat(), ({ id }) => id)
       return groups.map(({ id, name, projectId, config, createdAt, updatedAt }) => ({
         id,
         name,
@@ -55,7 +58,7 @@ export function createSecurityGroupService(core: Core) {
         createdAt,
         updatedAt,
         config: { ...config, vmIds: config.vmIds.filter(each => existing.has(each)) },
-        state: { members: membersIn(all, { id, name, projectId, config }).length },
+        state: { members: members.get(id)?.length ?? 0 },
       }))
     },
   })

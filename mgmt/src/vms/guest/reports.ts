@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { inSlices, mapInSlices } from '../../core/lib/in-slices.ts'
 import type { Workers } from '../../core/workers/workers.ts'
 import type { GuestHealth } from '../../model/guest/health.schema.ts'
 import type { VmDriver } from '../vm.driver.ts'
@@ -14,6 +15,7 @@ const ROUND_MS = 30_000
 /** An agent that took longer is asked after the others. */
 const SLOW_MS = 2_000
 const MAX_CONCURRENT = 4
+const SLICE = 100
 
 export interface GuestReport {
   interfaces: Guest['interfaces']
@@ -87,11 +89,12 @@ export function createGuestReports(
     for (const all of [known, slow]) for (const vmId of all.keys()) if (!running.has(vmId)) all.delete(vmId)
     if (running.size === 0) return
     const connected = running.intersection(new Set(await driver.connectedAgents()))
-    for (const vmId of running.difference(connected)) note(vmId, ABSENT)
-    const waiting = [...connected].sort((a, b) => (slow.get(a) ?? 0) - (slow.get(b) ?? 0)).values()
+    await mapInSlices(running.difference(connected), SLICE, vmId => note(vmId, ABSENT))
+    const fastFirst = [...connected].sort((a, b) => (slow.get(a) ?? 0) - (slow.get(b) ?? 0))
+    const waiting = inSlices(fastFirst, SLICE)
     const end = performance.now() + ROUND_MS
     const askInTurn = async () => {
-      for (const vmId of waiting) if (!workers.signal.aborted && performance.now() < end) await ask(vmId)
+      for await (const vmId of waiting) if (!workers.signal.aborted && performance.now() < end) await ask(vmId)
     }
     await Promise.all(Array.from({ length: MAX_CONCURRENT }, askInTurn))
   }

@@ -3,6 +3,7 @@ import type { Core, Requestor } from '../../core/api/ports.ts'
 import type { Resource } from '../../core/kinds/declarations.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
+import { inSlices } from '../../core/lib/in-slices.ts'
 import { dueAround } from '../../core/lib/schedule.rules.ts'
 import { type AuthoredSchedule, progressRecord } from '../../model/schedules/vm-schedule.kind.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
@@ -82,7 +83,7 @@ export function workOfSchedules(core: Core, service: VmScheduleService, vms: Sch
       // Changing its time to one that has just passed runs nothing. A clock that was ahead then must not block it.
       const dueAt = last > savedAt || savedAt > now + CLOCK_SKEW_MS ? last : Number.NEGATIVE_INFINITY
       const actions = actionsOf(schedule, dueAt)
-      for (const { id: vmId } of scheduledVms(schedule.config, own, folders)) {
+      for await (const { id: vmId } of inSlices(scheduledVms(schedule.config, own, folders), 500)) {
         const key = `${vmId}-${schedule.id}`
         const stored = unused.get(key)
         unused.delete(key)
@@ -94,9 +95,10 @@ export function workOfSchedules(core: Core, service: VmScheduleService, vms: Sch
         else work.push({ vmId, dueAt, doneAt: stored.value.doneAt, record, ...actions })
       }
     }
-    const [ownIds, allIds] = [new Set(own.map(({ id }) => id)), new Set(await readKind(core.store, vmKind).ids())]
-    for (const { id, value, revision } of unused.values())
-      if (ownIds.has(value.vmId) || !allIds.has(value.vmId)) await progress.delete(id, revision)
+    const ownIds = new Set(unused.size > 0 ? own.map(({ id }) => id) : [])
+    for await (const { id, value, revision } of inSlices(unused.values(), 500))
+      if (ownIds.has(value.vmId) || !(await readKind(core.store, vmKind).has(value.vmId)))
+        await progress.delete(id, revision)
     return work
   }
 }

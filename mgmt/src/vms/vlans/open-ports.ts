@@ -1,3 +1,4 @@
+import { inSlices } from '../../core/lib/in-slices.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
 import { candidateOf } from '../../network/security/membership.rules.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
@@ -61,7 +62,11 @@ export function closeOpenPorts(context: Context, networks: NetworkPort): void {
     },
   })
   context.follow(worker.wake)
-  networks.onMembersChange(() => {
-    for (const { id } of observer.all()) worker.wake(id)
+  const members = core.workers.add('group-members', {
+    title: 'Finding the VMs that have joined or left security groups',
+    async run() {
+      for await (const { id } of inSlices([...observer.all()], 250)) if (isMisplaced(id)) worker.wake(id)
+    },
   })
+  networks.onMembersChange(members.wake)
 }
