@@ -1,5 +1,5 @@
 import type { Locator, Page } from 'playwright-core'
-import { beforeAll, expect, it } from 'vitest'
+import { beforeAll, expect, it, vi } from 'vitest'
 import type { Change } from '../../mgmt/api-types.ts'
 import type { ApiClient } from '../lib/api.ts'
 import type { ApiRequest, EditForm } from '../lib/edit-forms/row.ts'
@@ -17,6 +17,19 @@ export function withValues<T>(template: T, values: Values): T {
     if (/^\{\w+\}$/.test(item)) return values[item.slice(1, -1)]
     return item.replace(/\{(\w+)\}/g, (_, word) => String(values[word]))
   })
+}
+
+/** The choices of the top bar. */
+export const PROJECTS = ['default', 'acme', 'All projects']
+
+/** Returns a function that waits until a page that has just been loaded has applied the choice. */
+export async function chooseProject(page: Page, project: string) {
+  const switcher = page.getByLabel('Current project')
+  await page.goto('/')
+  const [id] = await switcher.selectOption({ label: project })
+  const applied = () => vi.waitFor(async () => expect(await switcher.inputValue()).toBe(id), 60_000)
+  await applied()
+  return applied
 }
 
 export async function openForm(page: Page, [url, ...controls]: EditForm['open'], whenLoaded?: () => Promise<unknown>) {
@@ -100,11 +113,17 @@ async function sendAsColleague({ api, visitor }: Fixture, request: ApiRequest) {
   await banner.waitFor({ state: 'detached' })
 }
 
-/** A test for each of these rows. `prepare` sets up what they share. */
-export function testEditForms(at: Fixture, forms: Record<string, EditForm>, prepare: () => Promise<Values>) {
+/** A test for each of these rows. `prepare` sets up what they share. Each form is first saved untouched in `projects`. */
+export function testEditForms(
+  at: Fixture,
+  forms: Record<string, EditForm>,
+  prepare: () => Promise<Values>,
+  projects: readonly string[] = [],
+) {
   let values: Values
   beforeAll(async () => {
     values = await prepare()
+    if (projects.includes('acme')) await at.api.post('/api/v1/projects', { name: 'acme' })
     await at.visitor.page.setViewportSize({ width: 1280, height: 720 })
   })
 
@@ -117,6 +136,11 @@ export function testEditForms(at: Fixture, forms: Record<string, EditForm>, prep
     const { needs = [], theirs, read } = withValues(form, values)
     for (const request of needs) await send(api, request)
     await confirmChanges(api)
+    for (const project of projects) {
+      await openForm(page, [withValues(url, values), ...controls], await chooseProject(page, project))
+      await saveUntouched(page, form)
+      await confirmChanges(api)
+    }
 
     await openForm(page, [withValues(url, values), ...controls])
     const { field, save } = controlsOf(page, form)

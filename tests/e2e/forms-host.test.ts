@@ -4,7 +4,7 @@ import { afterAll } from 'vitest'
 import { freePort } from '../../mgmt/src/testing/ports.ts'
 import { EDIT_FORMS } from '../lib/edit-forms/table.ts'
 import { OidcProvider } from '../lib/oidc-provider.ts'
-import { testEditForms } from './edit-forms.ts'
+import { PROJECTS, testEditForms } from './edit-forms.ts'
 import { fixture } from './fixture.ts'
 
 const at = fixture({ setUp: true, seed: 0, host: 'alpha' })
@@ -17,7 +17,7 @@ function rsaCertificate(): string {
   return new X509Certificate(execFileSync('openssl', args, { stdio: 'pipe' })).raw.toString('base64')
 }
 
-testEditForms(at, EDIT_FORMS.host, async () => {
+async function prepare() {
   // Its address also stands in for the servers that saving does not contact.
   provider = await OidcProvider.start()
   const { issuer, ca } = provider
@@ -29,4 +29,6 @@ testEditForms(at, EDIT_FORMS.host, async () => {
     proxy: `http://${new URL(issuer).host}`,
     freePort: await freePort(),
   }
-})
+}
+
+testEditForms(at, EDIT_FORMS.host, prepare, PROJECTS)

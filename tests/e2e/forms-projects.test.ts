@@ -1,9 +1,19 @@
-import { beforeAll, describe, expect, it, vi } from 'vitest'
+import { beforeAll, describe, expect, it } from 'vitest'
 import { createEdited } from '../lib/edit-forms/edited.ts'
 import type { EditForm } from '../lib/edit-forms/row.ts'
 import { EDIT_FORMS } from '../lib/edit-forms/table.ts'
 import { pagesOfNavigation } from '../lib/flows.ts'
-import { controlsOf, nextChange, openForm, saveUntouched, send, type Values, withValues } from './edit-forms.ts'
+import {
+  chooseProject,
+  controlsOf,
+  nextChange,
+  openForm,
+  PROJECTS,
+  saveUntouched,
+  send,
+  type Values,
+  withValues,
+} from './edit-forms.ts'
 import { fixture } from './fixture.ts'
 
 const at = fixture({ setUp: true, seed: 0 })
@@ -25,16 +35,7 @@ beforeAll(async () => {
   await at.api.change('PATCH', '/api/v1/alert-rules/busy', { vmIds: [vmId] })
 })
 
-/** Returns a function that waits until a page that has just been loaded has applied the choice. */
-async function choose(project: string) {
-  const { page } = at.visitor
-  const switcher = page.getByLabel('Current project')
-  await page.goto('/')
-  const [id] = await switcher.selectOption({ label: project })
-  const applied = () => vi.waitFor(async () => expect(await switcher.inputValue()).toBe(id), 60_000)
-  await applied()
-  return applied
-}
+const choose = (project: string) => chooseProject(at.visitor.page, project)
 
 const loaded = () =>
   expect.poll(() => at.visitor.page.getByRole('status', { name: /^Loading/ }).count(), { timeout: 30_000 }).toBe(0)
@@ -47,7 +48,7 @@ async function open(form: EditForm, applied: () => Promise<unknown>) {
   return found
 }
 
-describe.each(['All projects', 'default', 'acme'])('with "%s" in the top bar', project => {
+describe.each(PROJECTS)('with "%s" in the top bar', project => {
   let applied: () => Promise<unknown>
   beforeAll(async () => {
     applied = await choose(project)
