@@ -15552,6 +15552,7 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           moveContents?: boolean | undefined
           acceptLoss?: string | undefined
         }
@@ -15959,11 +15960,12 @@ export interface Operations {
           snapshotId: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch?: string
       }
-      response: TaskAccepted
+      response: TaskAccepted | undefined
     }
     '/vmware-sources/{id}': {
       request: {
@@ -15971,6 +15973,7 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
@@ -15983,11 +15986,12 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
       }
-      response: TaskAccepted
+      response: TaskAccepted | undefined
     }
     '/vpns/{id}': {
       request: {

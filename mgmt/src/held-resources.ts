@@ -10,6 +10,7 @@ export function heldResources({ tasks }: FeatureContext['core'], features: Featu
     export: features.storage.service.exports.get,
     backup: (targetId, backupId) => features.backups.service.findBackup({ targetId, backupId }),
     layers: volumeId => features.storage.service.layers.list(volumeId),
+    returningVms: name => features.recoveryPlans.service.returningVms(name),
     hostNames: () => [...hosts.hostIds().map(id => hosts.hostName(id)), ...peers.hostIds().map(peers.hostName)],
   }
 }

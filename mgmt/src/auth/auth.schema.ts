@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { ConfirmWithin, Id, ListQuery, listOf, Timestamp } from '../core/api/common.schema.ts'
+import { HOST_NAME, MAX_NAME_LENGTH } from '../core/api/name.rules.ts'
 import { PERMISSIONS, ROLES } from '../core/api/permissions.ts'
 import { SshKeys } from '../model/guest/cloud-init.schema.ts'
 import { PasskeyAssertion } from './two-factor/passkey.schema.ts'
@@ -14,11 +15,7 @@ export const Password = z.string().min(12, 'use 12 characters or more').max(256)
 export const TypedPassword = z.string().max(1024)
 
 /** RFC 1123 label or dotted name, as `hostname(7)` allows. */
-export const HostName = z
-  .string()
-  .min(1)
-  .max(63)
-  .regex(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/, 'use lower-case letters, digits and "-"; no "-" at either end')
+export const HostName = z.string().min(1).max(MAX_NAME_LENGTH).regex(HOST_NAME.pattern, HOST_NAME.advice)
 
 export const SetupStatus = z.strictObject({
   required: z.boolean(),

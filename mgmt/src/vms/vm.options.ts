@@ -1,6 +1,6 @@
 import type { RepositoryPort } from '../backups/repository.port.ts'
 import type { MemberPort } from '../core/api/peers.ts'
-import type { ReturningVms } from './context/returning-vms.ts'
+import type { ReturningVms } from '../model/vms/returning.rules.ts'
 import type { SiteGate } from './context/start-gate.ts'
 import type { VolumeHolders } from './context/volume-holders.ts'
 import type { FailoverTimes } from './failover/start.ts'

@@ -90,6 +90,7 @@ export function ActionProvider({ children }: { children: ReactNode }) {
       if (item === undefined) return
       const start = async () => {
         if ('href' in action) return go(action.href(item))
+        if (action.dryRun && items.length === 1 && !(await mayBeDeleted(item.name, action.dryRun(item)))) return
         if ('dialog' in action) {
           const Dialog = await action.dialog()
           const props = { catalog, Dialog, items, item, skipped, targetId: options.targetId }
@@ -98,7 +99,6 @@ export function ActionProvider({ children }: { children: ReactNode }) {
             <OpenDialog key={Math.random()} {...props} onDone={onDone} onClose={() => setDialog(null)} />,
           )
         }
-        if (action.dryRun && !(await mayBeDeleted(item.name, action.dryRun(item)))) return
         if (!(await confirmRequest(catalog, action, { items, item, skipped }, options))) return
         setBusy(now => new Map([...now, ...items.map(({ id }) => [id, action] as const)]))
         try {

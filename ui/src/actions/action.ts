@@ -36,8 +36,6 @@ export type DialogProps<T> = {
 /** A request has to say whether it can do harm, so that none interrupts a guest with a single click. */
 export type Request<T> = {
   run: (item: T) => Promise<unknown>
-  /** The dry run of a removal, which is sent before its question. */
-  dryRun?: (item: T) => Promise<unknown>
   /** Asks what depends on all the items together. Resolves with what to run instead, or with undefined to cancel. */
   prepare?: (items: readonly T[]) => Promise<((item: T) => Promise<unknown>) | undefined>
   /** The message, before the name: "Starting". */
@@ -73,6 +71,8 @@ export type Action<T> = {
   applies?: (item: T, inventory: Inventory) => boolean
   /** Why it is not possible now. */
   whyNot?: (item: T, inventory: Inventory) => string | null | undefined
+  /** The dry run of a removal, which is sent before the question or the dialog for a single object. */
+  dryRun?: (item: T) => Promise<unknown>
 } & ({ href: (item: T) => string } | { dialog: () => Promise<ComponentType<DialogProps<T>>> } | Request<T>)
 
 /** All actions for one kind of object. */

@@ -1,6 +1,4 @@
-import { useQuery } from '@tanstack/react-query'
 import type { Pool } from '../../../mgmt/api-types.ts'
-import { queries } from '../api/queries.ts'
 import { AddDisks } from '../pages/pools/AddDisks.tsx'
 import { ChangeCephNetwork } from '../pages/pools/CephNetwork.tsx'
 import { CephPanel } from '../pages/pools/CephPanel.tsx'
@@ -25,6 +23,4 @@ export const Grow = ({ item, onClose }: Props) => <AddDisks pool={item} onClose=
 export const Import = ({ item, onClose }: Props) => <ImportVolumes pool={item} onClose={onClose} />
 export const Proxmox = ({ item, onClose }: Props) => <ImportProxmoxBackups pool={item} onClose={onClose} />
 
-export function Edit({ item, onClose }: Props) {
-  return <EditPool pool={item} pools={useQuery(queries.pools()).data} onClose={onClose} />
-}
+export const Edit = ({ item, onClose }: Props) => <EditPool pool={item} onClose={onClose} />

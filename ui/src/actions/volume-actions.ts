@@ -1,5 +1,6 @@
 import { ArrowRightLeft, BriefcaseBusiness, Copy, Download, Expand, Pencil, Trash2, Unplug } from 'lucide-react'
 import type { Vm, Volume } from '../../../mgmt/api-types.ts'
+import { volumeApi } from '../pages/volumes/volume-api.ts'
 import {
   whyBusy,
   whyNotClone,
@@ -78,6 +79,7 @@ const remove: Action<Volume> = {
   permission,
   danger: true,
   whyNot: whyNotDelete,
+  dryRun: ({ id }) => volumeApi.delete(id, 'true'),
   dialog: dialog('Delete'),
 }
 

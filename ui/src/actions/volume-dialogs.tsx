@@ -27,9 +27,6 @@ export function Detach({ item, onClose }: Props) {
   return vm && disk ? <DetachDisk vm={vm} disk={disk} volume={item} onClose={onClose} /> : null
 }
 
-export function Edit({ item, onClose }: Props) {
-  const others = useQuery(queries.volumes()).data
-  return <EditDialog item={item} kind="volumes" others={others} onClose={onClose} />
-}
+export const Edit = ({ item, onClose }: Props) => <EditDialog item={item} kind="volumes" onClose={onClose} />
 
 export const Delete = ({ items, ...props }: Props) => <DeleteVolumes volumes={items} {...props} />

@@ -17,6 +17,7 @@ type Kind =
   | 'routers'
   | 'security-groups'
   | 'user-groups'
+  | 'vmware-sources'
 
 const MAX_LINKS = 10
 
@@ -41,7 +42,7 @@ export async function mayBeDeleted(name: string, dryRun: Promise<unknown>): Prom
   } catch (error) {
     const { code, message, details } = toFailure(error)
     // After any other failure, such as from a host of the previous version, the deletion itself is judged.
-    if (code === 'in_use' || code === 'illegal_state') {
+    if (['in_use', 'illegal_state', 'name_taken', 'no_space'].includes(code)) {
       const links = linksTo((details?.usedBy ?? []) as ResourceRef[])
       return await confirm({
         title: `${name} cannot be deleted yet`,

@@ -1,22 +1,18 @@
 import type { ReactNode } from 'react'
 import type { Image, Volume } from '../../../mgmt/api-types.ts'
+import { nameProblem } from '../../../mgmt/src/core/api/name.rules.ts'
 import type { Named } from '../actions/action.ts'
 import { api } from '../api/client.ts'
 import { byId } from '../api/current.ts'
-import { toFailure } from '../api/errors.ts'
 import { FormDialog } from '../components/FormDialog.tsx'
 import { type FormState, useForm } from '../forms/useForm.ts'
 import { Field } from '../ui/Field.tsx'
 import { Input, TextArea } from '../ui/Input.tsx'
-import { nameProblem, takenNames } from './names.ts'
 
 type Names = { name: string; description: string }
 
 interface Props {
   item: Named
-  kind: 'images' | 'volumes' | 'pools'
-  /** All resources of this kind, because names are unique. */
-  others: readonly Named[] | undefined
   form: Omit<FormState<Names>, 'field' | 'toggle'>
   /** Further fields, and why they cannot be saved. */
   children?: ReactNode
@@ -24,18 +20,14 @@ interface Props {
   onClose: () => void
 }
 
-const TEXTS = { images: 'image', volumes: 'volume', pools: 'pool' } as const
-
 /** The frame of a form that begins with a name and a description. */
-export function NamesDialog({ item, kind, others, form, children, problem, onClose }: Props) {
+export function NamesDialog({ item, form, children, problem, onClose }: Props) {
   const { errors } = form
-  const isTaken = form.error && toFailure(form.error).code === 'name_taken'
-  const refusedName = isTaken ? `Another ${TEXTS[kind]} already has this name.` : null
-  const nameIssue = nameProblem(form.draft.name, takenNames(others, item.id), TEXTS[kind])
+  const nameIssue = nameProblem(form.draft.name)
   const reason = nameIssue ?? problem ?? form.unchanged
   return (
     <FormDialog size="sm" onClose={onClose} title={`Edit ${item.name}`} action="Save" reason={reason} submit={form}>
-      <Field label="Name" error={nameIssue ?? refusedName ?? errors.name}>
+      <Field label="Name" error={nameIssue ?? errors.name}>
         <Input {...form.text('name')} />
       </Field>
       <Field label="Description" error={errors.description}>
@@ -46,11 +38,10 @@ export function NamesDialog({ item, kind, others, form, children, problem, onClo
   )
 }
 
-type EditProps = Pick<Props, 'others' | 'onClose'> & { kind: 'images' | 'volumes'; item: Image | Volume }
+type EditProps = Pick<Props, 'onClose'> & { kind: 'images' | 'volumes'; item: Image | Volume }
 
 /** Changes name and description of an image or a volume. */
-export function EditDialog(props: EditProps) {
-  const { item, kind, onClose } = props
+export function EditDialog({ item, kind, onClose }: EditProps) {
   const form = useForm({
     resource: item,
     read: byId(`/${kind}/{id}`),
@@ -61,5 +52,5 @@ export function EditDialog(props: EditProps) {
     refresh: [[kind]],
     onSuccess: onClose,
   })
-  return <NamesDialog {...props} form={form} />
+  return <NamesDialog item={item} form={form} onClose={onClose} />
 }

@@ -2,6 +2,7 @@ import type { Obstacle, TaskAccepted } from '../../../mgmt/api-types.ts'
 import { api, getTagged } from '../api/client.ts'
 import { isDeclined } from '../api/errors.ts'
 import { isOpen } from '../api/task-state.ts'
+import { snapshotApi } from '../pages/vms/snapshots/snapshot-api.ts'
 
 /** Waits for a task that a remedy has started. Throws unless it succeeds. */
 export type Follow = (started: TaskAccepted) => Promise<void>
@@ -20,8 +21,7 @@ export const resume: Fix = async (id, _causes, follow) =>
   await follow(await api('POST', '/vms/{id}/actions/resume', { params: { id } }))
 
 export const deleteSnapshots: Fix = async (id, causes, follow) => {
-  for (const snapshotId of causes)
-    await follow(await api('DELETE', '/vms/{id}/snapshots/{snapshotId}', { params: { id, snapshotId } }))
+  for (const snapshotId of causes) await follow(await snapshotApi.delete(id, snapshotId))
 }
 
 export const moveDisksTo =

@@ -5,6 +5,7 @@ import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Permission } from '../../core/api/permissions.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import type { ReturningVms } from '../../model/vms/returning.rules.ts'
 import type { LayerPort } from '../../storage/volumes/layer.port.ts'
 import { callerWith } from '../caller.ts'
 import type { Consumers } from '../consumers.ts'
@@ -19,6 +20,7 @@ export interface HeldResources {
   backup(targetId: string, backupId: string): Promise<Backup>
   hostNames(): string[]
   layers: LayerPort['list']
+  returningVms: ReturningVms
 }
 
 export interface CheckContext {

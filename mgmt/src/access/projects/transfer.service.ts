@@ -8,6 +8,7 @@ import { changedMeanwhile, transact } from '../../core/kinds/transaction.ts'
 import { projectKind } from '../../model/projects/project.kind.ts'
 import type { ProjectConfig, ProjectTransfer } from '../../model/projects/project.schema.ts'
 import { isAvailableIn } from '../../model/projects/sharing.rules.ts'
+import { refuseReservedName } from '../../model/vms/returning.rules.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
@@ -39,7 +40,11 @@ const withMember =
   })
 
 /** Gives a resource to another project, with what belongs to it, in one commit. */
-export function createTransferService(core: Core, inventory: Inventory, held: Pick<HeldResources, 'layers'>) {
+export function createTransferService(
+  core: Core,
+  inventory: Inventory,
+  held: Pick<HeldResources, 'layers' | 'returningVms'>,
+) {
   const { store } = core
   const projects = openKind(core, projectKind)
 
@@ -47,6 +52,7 @@ export function createTransferService(core: Core, inventory: Inventory, held: Pi
     async vms(id, target, { allowInsertedImages, securityGroupIds }) {
       const vm = await openKind(core, vmKind).require(id)
       const { name, config } = vm
+      refuseReservedName(await held.returningVms(name), { id, name, projectId: target.id })
       const groups = (await readKind(store, securityGroupKind).list()).map(group =>
         securityGroupIds.includes(group.id) ? { ...group, config: withMember(id, true)(group.config) } : group,
       )

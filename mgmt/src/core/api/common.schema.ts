@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { open, refersTo } from './field-marks.ts'
+import { MAX_NAME_LENGTH, NAME } from './name.rules.ts'
 
 /** Identifier of every resource: a time-sortable UUID (version 7), lower case. */
 export const Id = z.uuid().meta({ description: 'Resource identifier (UUID)' })
@@ -11,11 +12,7 @@ export const Timestamp = z.iso.datetime()
  * Name of a resource, chosen by the user: letters, digits, dot, dash, underscore; starts with a letter or digit. It is
  * safe as a libvirt domain name and can never be a path.
  */
-export const Name = z
-  .string()
-  .min(1)
-  .max(63)
-  .regex(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 'use letters, digits, ".", "-" and "_", starting with a letter or digit')
+export const Name = z.string().min(1).max(MAX_NAME_LENGTH).regex(NAME.pattern, NAME.advice)
 
 /** The name of a rule or a channel may contain spaces: no tool uses it. */
 export const RuleName = z

@@ -1,4 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { z } from 'zod'
+import { DryRunQuery, TaskAccepted } from '../api/common.schema.ts'
 import { ApiError } from '../api/errors.ts'
 
 declare module 'fastify' {
@@ -6,6 +8,14 @@ declare module 'fastify' {
     /** The route supports `?dryRun`. */
     dryRun?: boolean
   }
+}
+
+/** Of a route that deletes in a task. */
+export const TASK_DELETION_PREVIEW = {
+  description: 'A dry run responds with status 204 if nothing is in the way.',
+  query: DryRunQuery,
+  response: { 202: TaskAccepted, 204: z.null() },
+  dryRun: true,
 }
 
 /** Whether a request asks for a dry run. An invalid value counts too: it must never lead to a change. */

@@ -33,8 +33,8 @@ export interface ResourceApi<C, Item, Input = C> {
   /** Replaces the deletion of the record, for a resource that has more to delete. */
   remove?(id: string, request: FastifyRequest): Promise<void>
   deleteQuery?: z.ZodType
-  /** Gives the deletion a dry run, for a kind that others use. Not together with `remove`. */
-  previewsDeletion?: true
+  /** Gives the deletion a dry run, for a kind that others use. A function takes the place of the check of references. */
+  previewsDeletion?: true | ((id: string, request: FastifyRequest) => Promise<unknown>)
   summaries?: Partial<Record<Operation, string>>
 }
 
@@ -142,8 +142,8 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
 
     route(`DELETE ${path}/:id`, {
       ...describe('delete', `Delete ${one}`),
-      query: spec.deleteQuery,
       ...(spec.previewsDeletion && DELETION_PREVIEW),
+      ...(spec.deleteQuery && { query: spec.deleteQuery }),
       ifMatch: 'required',
       ...writes('delete'),
       servedBy,
@@ -151,8 +151,10 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
         const resource = await store.require(id)
         ifMatch(resource.revision)
         await spec.checkDeletion?.(resource)
-        if (isDryRun(request)) return void (await store.deleting(resource)())
-        await (spec.remove ? spec.remove(resource.id, request) : store.delete(resource.id, resource.revision))
+        if (!isDryRun(request))
+          await (spec.remove ? spec.remove(resource.id, request) : store.delete(resource.id, resource.revision))
+        else if (typeof spec.previewsDeletion === 'function') await spec.previewsDeletion(resource.id, request)
+        else await store.deleting(resource)()
       },
     })
   }

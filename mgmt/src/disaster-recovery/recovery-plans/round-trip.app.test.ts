@@ -127,15 +127,19 @@ it('a VM that is replicated back keeps its name and its folder at home', async (
     await hq.api.send('POST', '/vms?dryRun=true', { name: 'shop' }),
     await hq.api.send('PATCH', '/vms/other', { name: 'shop' }),
     await hq.api.send('DELETE', `/folders/${folderId}?moveContents=true`),
+    await hq.api.send('DELETE', `/folders/${folderId}?moveContents=true&dryRun=true`),
   ]
   expect(refused.map(each => each.json())).toMatchObject(
-    ['name_taken', 'name_taken', 'name_taken', 'in_use'].map(code => ({
+    ['name_taken', 'name_taken', 'name_taken', 'in_use', 'in_use'].map(code => ({
       code,
       message: expect.stringContaining('with its failback'),
     })),
   )
   const { id: projectId } = await post(hq, '/projects', { name: 'acme' })
   await done(hq, '/vms', { name: 'shop', memoryMiB: 256, projectId })
+  const [namesake] = (await hq.api.get(`/vms?projectId=${projectId}`)).items
+  const transfer = await hq.api.send('POST', `/vms/${namesake.id}/actions/transfer`, { projectId: 'default' })
+  expect(transfer.json()).toMatchObject({ code: 'name_taken', message: expect.stringContaining('with its failback') })
 
   await done(hq, action('shop'), { type: 'planned' })
   const { items } = await hq.api.get(`/vms?folderId=${folderId}`)

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Id, shownProject, Timestamp, wantedProject } from '../../core/api/common.schema.ts'
+import { DryRunQuery, Id, shownProject, Timestamp, wantedProject } from '../../core/api/common.schema.ts'
 import { open, refersTo } from '../../core/api/field-marks.ts'
 
 /** Unlike the names of other resources, that of a folder may contain spaces: no tool uses it. */
@@ -35,6 +35,7 @@ export const FolderUpdate = z.strictObject({ name: open(FolderName).optional(), 
 export type FolderUpdate = z.infer<typeof FolderUpdate>
 
 export const FolderDeleteQuery = z.strictObject({
+  ...DryRunQuery.shape,
   moveContents: open(z.enum(['true', 'false']).default('false')).meta({
     description: 'moves its VMs and folders up one level; otherwise it has to be empty',
   }),

@@ -1,12 +1,11 @@
-import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
 import { listedFor } from '../../core/api/access.ts'
-import { DryRunQuery, listOf, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
+import { DryRunQuery, listOf, NamedListQuery } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
 import { paginateAll } from '../../core/api/page.ts'
-import { isDryRun } from '../../core/http/dry-run.ts'
+import { isDryRun, TASK_DELETION_PREVIEW } from '../../core/http/dry-run.ts'
 import { neverStoreSecret } from '../encryption/encryption.routes.ts'
 import {
   OtherVolumeList,
@@ -143,10 +142,8 @@ export function poolRoutes({
     route('DELETE /pools/:id', {
       operationId: 'deletePool',
       summary: 'Remove an empty pool and erase its disks',
-      description: 'A dry run responds with status 204 if nothing is in the way.',
+      ...TASK_DELETION_PREVIEW,
       query: PoolRemoval.extend(DryRunQuery.shape),
-      response: { 202: TaskAccepted, 204: z.null() },
-      dryRun: true,
       ifMatch: 'required',
       permission: 'storage:write',
       sites: 'open',

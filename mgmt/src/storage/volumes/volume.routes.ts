@@ -1,8 +1,10 @@
+import { accepted } from '../../core/api/accepted.ts'
 import { listedFor } from '../../core/api/access.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
 import { paginateAll } from '../../core/api/page.ts'
+import { isDryRun, TASK_DELETION_PREVIEW } from '../../core/http/dry-run.ts'
 import { Volume, VolumeClone, VolumeCreate, VolumeList, VolumeListQuery, VolumeUpdate } from '../storage.schema.ts'
 import type { StorageService } from '../storage.service.ts'
 
@@ -103,19 +105,21 @@ export function volumeRoutes({ volumes, clones }: Pick<StorageService, 'volumes'
       },
     })
 
-    task('DELETE /volumes/:id', {
+    route('DELETE /volumes/:id', {
       operationId: 'deleteVolume',
       summary: 'Delete a volume',
+      ...TASK_DELETION_PREVIEW,
       ifMatch: 'required',
       permission: 'volumes:write',
       sites: 'open',
       members: 'resource',
       audit: 'volume.delete',
-      about: 'id',
-      run: async ({ id, by, ifMatch }) => {
+      run: async ({ id, by, ifMatch, request, reply }) => {
         const { revision } = await volumes.get(id)
         ifMatch(revision)
-        return await volumes.remove(id, revision, by)
+        if (!isDryRun(request)) return accepted(reply, await volumes.remove(id, revision, by), id)
+        await volumes.checkRemoval(id)
+        return reply.code(204).send()
       },
     })
   }

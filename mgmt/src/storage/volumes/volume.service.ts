@@ -19,8 +19,9 @@ import { checkGrow, checkNewVolume, missingFile, notReady } from '../storage.rul
 import type { Volume, VolumeCreate, VolumeUpdate } from '../storage.schema.ts'
 import type { StoredImage, StoredVolume } from '../storage.store.ts'
 import { basesOf, builtOn } from './layer.rules.ts'
-import { refuseLinkedClones, releaseFiles } from './linked-clones.ts'
+import { releaseFiles } from './linked-clones.ts'
 import { type SeenVolume, volumeCache } from './volume.cache.ts'
+import { checkRemoval, lockedResource } from './volume.removal.ts'
 import { undoVolume } from './volume.undo.ts'
 
 export interface VolumeService
@@ -43,6 +44,8 @@ export interface VolumeService
     requestor: Requestor,
   ): Promise<{ task: Task; volumeId: string }>
   update(id: string, change: VolumeUpdate, revision: number): Promise<StoredVolume>
+  /** Throws what `remove` would. */
+  checkRemoval(id: string): Promise<StoredVolume>
   remove(id: string, revision: number, requestor: Requestor): Promise<Task>
   /** Like `deleteVolume`, also for one in the recycle bin. */
   erase(id: string): Promise<void>
@@ -66,10 +69,6 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
   const driverOf = (record: StoredVolume) => pools.driverOf(record.config.poolId)
   const changed = (id: string, change: 'created' | 'updated' | 'deleted') => core.events.resource('volumes', id, change)
   const isAttached = (id: string) => context.usage().usersOfVolume(id).length > 0
-
-  /** The resource whose task changes a volume: while it is created for a VM, that is the VM. */
-  const lockedResource = (record: StoredVolume): ResourceRef =>
-    (record.phase === 'creating' ? record.owner : undefined) ?? refOf('volumes', record)
 
   const seen = volumeCache()
   /** The volumes of a list share one reading of their pool. */
@@ -320,14 +319,10 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       return grown
     },
 
+    checkRemoval: id => checkRemoval(context, id),
     async remove(id, revision, requestor) {
-      const existing = await volumes.require(id)
+      const existing = await checkRemoval(context, id)
       const ref = refOf('volumes', existing)
-      refuseLocked(context, lockedResource(existing))
-      refuseUsed(existing.name, context.usage().usersOfVolume(id), 'Detach it first.')
-      refuseUsed(existing.name, context.usage().snapshotsOfVolume(id), 'Delete the snapshots that contain it first.')
-      await pools.usable(existing.config.poolId)
-      await refuseLinkedClones(context, existing, 'These linked clones depend on it. Delete them first.')
       if (existing.revision !== revision) throw changedMeanwhile()
       return await core.tasks.start(
         { kind: 'volume.delete', title: `Delete volume ${existing.name}`, targets: [ref], requestor: requestor.name },

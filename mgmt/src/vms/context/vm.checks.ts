@@ -7,6 +7,7 @@ import { type CpuLayout, whyCannotPin, whyNotThisLayout } from '../../model/hard
 import { type Platform, whyHostCannotRun } from '../../model/hardware/presets.rules.ts'
 import type { DiskBus } from '../../model/vms/devices.schema.ts'
 import type { Provisioning } from '../../model/vms/provisioning.schema.ts'
+import { type ReturningVms, refuseReservedName } from '../../model/vms/returning.rules.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
 import type { Candidate } from '../../network/security/membership.rules.ts'
@@ -16,7 +17,6 @@ import type { FolderService } from '../folders/folder.service.ts'
 import type { GuestReports } from '../guest/reports.ts'
 import { whyNoHugePages } from '../hardware/hardware.rules.ts'
 import type { VmRecords } from '../vm.store.ts'
-import { type ReturningVms, refuseReservedName } from './returning-vms.ts'
 import { staticAddressCheck } from './static-addresses.ts'
 import { refuseHeld, type VolumeHolders } from './volume-holders.ts'
 
@@ -144,7 +144,7 @@ export function createChecks(
           details: { name },
         })
     },
-    unreservedName: vm => refuseReservedName(holders.returningVms, vm),
+    unreservedName: async vm => refuseReservedName(await holders.returningVms(vm.name), vm),
     mac(mac, more) {
       const owner = [...records.complete()].find(vm => vm.config.nics.some(nic => nic.mac === mac))
       if (owner !== undefined)

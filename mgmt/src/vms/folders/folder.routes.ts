@@ -1,8 +1,11 @@
+import type { FastifyRequest } from 'fastify'
 import { requestorOf } from '../../core/api/access.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import { Folder, FolderCreate, FolderDeleteQuery, FolderUpdate } from '../../model/folders/folder.schema.ts'
 import type { FolderService } from './folder.service.ts'
+
+const movesContents = ({ query }: FastifyRequest) => FolderDeleteQuery.parse(query).moveContents === 'true'
 
 /** `/folders`: a tree that organises VMs. A VM names its folder in its config. */
 export const folderRoutes = (folders: FolderService): Routes =>
@@ -14,8 +17,8 @@ export const folderRoutes = (folders: FolderService): Routes =>
     sites: 'open',
     members: { list: 'any', create: 'new', get: 'resource', update: 'resource', delete: 'resource', shows: 'folders' },
     deleteQuery: FolderDeleteQuery,
-    remove: (id, request) =>
-      folders.remove(id, FolderDeleteQuery.parse(request.query).moveContents === 'true', requestorOf(request)),
+    remove: (id, request) => folders.remove(id, movesContents(request), requestorOf(request)),
+    previewsDeletion: (id, request) => folders.checkRemoval(id, movesContents(request), requestorOf(request)),
     summaries: {
       list: 'List VM folders',
       create: 'Create a VM folder',

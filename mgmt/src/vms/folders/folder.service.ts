@@ -7,8 +7,8 @@ import { asStored, createResourceService, type ResourceCore } from '../../core/k
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import { folderKind } from '../../model/folders/folder.kind.ts'
 import { withDescendants, withParents } from '../../model/folders/folder.rules.ts'
+import { type ReturningVms, refuseReservedFolder } from '../../model/vms/returning.rules.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
-import { type ReturningVms, refuseReservedFolder } from '../context/returning-vms.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 export type FolderService = ReturnType<typeof createFolderService>
@@ -39,36 +39,39 @@ export function createFolderService(
     return askPeer(members(), hostId, request)
   }
 
-  /** Unless something selects the folder itself, moving its contents up changes no selection, also if it ends halfway. */
-  const remove = async (id: string, movesContents: boolean, by: Requestor) => {
-    const { name, config } = await service.store.require(id)
+  const checkRemoval = async (id: string, movesContents: boolean, by: Requestor) => {
+    const folder = await service.store.require(id)
+    const { name, config } = folder
     const selectors = await weakReferrers(core.store, folderKind, id)
     if (selectors.length > 0 && by.isMember) {
       const advice = 'Ask an administrator to remove it there first.'
       throw new ApiError('in_use', `"${name}" is used by a backup job, a schedule or a grant. ${advice}`)
     }
     if (selectors.length > 0) throw inUse(name, selectors)
-    await refuseReservedFolder(returningVms, { id, name }, by)
+    refuseReservedFolder(await returningVms(), { id, name }, by)
+    if (!movesContents) return void (await service.store.deleting(folder)())
+    const folders = await tree()
+    const isTaken = ({ name, projectId }: (typeof folders)[number]) =>
+      folders.some(
+        each =>
+          each.parentId === config.parentId &&
+          each.projectId === projectId &&
+          each.name.toLowerCase() === name.toLowerCase(),
+      )
+    const namesake = folders.find(each => each.parentId === id && isTaken(each))
+    if (namesake)
+      throw new ApiError('name_taken', `There is already a folder "${namesake.name}" one level up. Rename one of them.`)
+  }
+
+  /** Unless something selects the folder itself, moving its contents up changes no selection, also if it ends halfway. */
+  const remove = async (id: string, movesContents: boolean, by: Requestor) => {
+    await checkRemoval(id, movesContents, by)
     if (movesContents) {
-      const { parentId } = config
-      const folders = await tree()
-      const inner = folders.filter(each => each.parentId === id)
-      const isTaken = ({ name, projectId }: (typeof inner)[number]) =>
-        folders.some(
-          each =>
-            each.parentId === parentId &&
-            each.projectId === projectId &&
-            each.name.toLowerCase() === name.toLowerCase(),
-        )
-      const namesake = inner.find(isTaken)
-      if (namesake)
-        throw new ApiError(
-          'name_taken',
-          `There is already a folder "${namesake.name}" one level up. Rename one of them.`,
-        )
+      const { parentId } = (await service.store.require(id)).config
       for (const vm of await readKind(core.store, vmKind).list())
         if (vm.config.folderId === id) await moveVm(vm, parentId)
-      for (const each of inner) await service.store.update(each.id, { config: { parentId } })
+      for (const each of await tree())
+        if (each.parentId === id) await service.store.update(each.id, { config: { parentId } })
       // After a commit, this host's copy of the store has the moves of other hosts too.
       await service.store.update(id, {})
     }
@@ -78,6 +81,7 @@ export function createFolderService(
   return {
     ...service,
     tree,
+    checkRemoval,
     remove,
     /** Throws `not_found`. */
     get: service.store.require,

@@ -68,7 +68,9 @@ export async function refuseBase(context: SnapshotContext, snapshot: StoredSnaps
   if (ids.length === 0) return
   const clones = [...context.vms.records.all()].filter(vm => vm.config.disks.some(disk => ids.includes(disk.volumeId)))
   const names = clones.map(({ name }) => `"${name}"`).join(', ')
-  throw new ApiError('in_use', `Linked clones depend on this snapshot: ${names}. Delete them first.`)
+  throw new ApiError('in_use', `Linked clones depend on this snapshot: ${names}. Delete them first.`, {
+    details: { usedBy: clones.map(({ id, name }) => ({ kind: 'vms', id, name })) },
+  })
 }
 
 /** Throws `in_use` when a snapshot contains the volume, unless that is in the recycle bin. */

@@ -1,10 +1,12 @@
 import { z } from 'zod'
+import { accepted } from '../../core/api/accepted.ts'
 import { listedFor } from '../../core/api/access.ts'
 import { Id, NamedListQuery } from '../../core/api/common.schema.ts'
 import { digestOf } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
 import { paginate } from '../../core/api/page.ts'
+import { isDryRun, TASK_DELETION_PREVIEW } from '../../core/http/dry-run.ts'
 import {
   Snapshot,
   SnapshotCreate,
@@ -108,19 +110,22 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
       run: ({ id, snapshotId, body, by }) => snapshots.revert(id, snapshotId, body, by),
     })
 
-    task('DELETE /vms/:id/snapshots/:snapshotId', {
+    route('DELETE /vms/:id/snapshots/:snapshotId', {
       operationId: 'deleteVmSnapshot',
       summary: 'Delete a snapshot; the VM keeps its current state',
+      ...TASK_DELETION_PREVIEW,
       params: SnapshotParams,
       ifMatch: 'optional',
       permission: 'vms:write',
       sites: 'open',
       members: 'resource',
       audit: 'vm.delete-snapshot',
-      about: 'id',
-      run: async ({ id, snapshotId, by, honourIfMatch }) => {
-        const remove = () => snapshots.remove(id, snapshotId, by)
-        return await honourIfMatch(() => revisionNow(id), remove)
+      run: async ({ id, snapshotId, by, honourIfMatch, request, reply }) => {
+        const unlessChanged = <T>(run: () => Promise<T>) => honourIfMatch(() => revisionNow(id), run)
+        if (!isDryRun(request))
+          return accepted(reply, await unlessChanged(() => snapshots.remove(id, snapshotId, by)), id)
+        await unlessChanged(() => snapshots.checkRemoval(id, snapshotId))
+        return reply.code(204).send()
       },
     })
   }

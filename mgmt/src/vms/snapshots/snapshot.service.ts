@@ -42,6 +42,8 @@ export interface SnapshotService {
   take(vmId: string, wanted: SnapshotCreate, by: Requestor): Promise<Task>
   update(vmId: string, id: string, change: SnapshotUpdate): Promise<Snapshot>
   revert(vmId: string, id: string, how: SnapshotRevert, by: Requestor): Promise<Task>
+  /** Throws what `remove` would. */
+  checkRemoval(vmId: string, id: string): Promise<unknown>
   remove(vmId: string, id: string, by: Requestor): Promise<Task>
   /** The content of a snapshot. Throws `illegal_state` for one that is not complete. */
   stateOf(vmId: string, id: string): SnapshotConfig
@@ -176,6 +178,17 @@ export function createSnapshotService(
     },
   })
 
+  async function checkRemoval(vmId: string, id: string) {
+    const vm = vms.require(vmId)
+    const snapshot = find(vmId, id)
+    // Deleting a snapshot whose repair keeps failing is the way out of `AWAITING_REPAIR`, which allows this verb.
+    const verb = isInterrupted(snapshot) ? 'editHardware' : 'snapshot'
+    vms.assertCan(verb, vm)
+    await refuseBase(context, snapshot)
+    await requireSpaceForMerge(context, snapshot)
+    return { vm, snapshot, verb } as const
+  }
+
   return {
     sizes,
 
@@ -245,14 +258,9 @@ export function createSnapshotService(
       return await vms.task('vm.revert', title, vm, by, run, { verbs: ['revert'], cancellable: false })
     },
 
+    checkRemoval,
     async remove(vmId, id, by) {
-      const vm = vms.require(vmId)
-      const snapshot = find(vmId, id)
-      // Deleting a snapshot whose repair keeps failing is the way out of `AWAITING_REPAIR`, which allows this verb.
-      const verb = isInterrupted(snapshot) ? 'editHardware' : 'snapshot'
-      vms.assertCan(verb, vm)
-      await refuseBase(context, snapshot)
-      await requireSpaceForMerge(context, snapshot)
+      const { vm, snapshot, verb } = await checkRemoval(vmId, id)
       const title = `Delete the snapshot "${snapshot.config.title}" of ${vm.name}`
       return await vms.task('vm.delete-snapshot', title, vm, by, task => deleteSnapshot(context, id, task), {
         verbs: [verb],

@@ -50,6 +50,7 @@ export const sourceRoutes = (sources: SourceService): Routes[] => [
     update: VmwareSourceUpdate,
     sites: 'open',
     remove: sources.remove,
+    previewsDeletion: true,
     summaries: { create: 'Connect to a vCenter or ESXi host' },
   }),
   checkRoutes(sources),

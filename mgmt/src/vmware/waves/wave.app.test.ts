@@ -48,6 +48,10 @@ it('copies running VMs, tests them, cuts them over with their changes, and retur
     /belongs to the wave/,
   )
   expect((await t.send('DELETE', '/volumes/app-0-disk-1')).code).toBe('in_use')
+  const [source] = (await t.send('GET', '/vmware-sources')).items
+  expect((await t.send('DELETE', `/vmware-sources/${source.id}?dryRun=true`)).details).toMatchObject({
+    usedBy: [{ kind: 'import-waves' }],
+  })
 
   await wave.done('test', { bootSeconds: 1 })
   expect(await wave.vms()).toMatchObject(Array(2).fill({ status: 'tested', testVmId: expect.any(String) }))

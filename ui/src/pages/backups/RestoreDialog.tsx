@@ -1,6 +1,7 @@
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { BackedUpVm, Backup, Vm, VmRestore } from '../../../../mgmt/api-types.ts'
+import { nameProblem } from '../../../../mgmt/src/core/api/name.rules.ts'
 import { isSameProject } from '../../../../mgmt/src/core/api/project-id.ts'
 import { backupQueries, paramsOf } from '../../api/backup-queries.ts'
 import { api } from '../../api/client.ts'
@@ -18,7 +19,7 @@ import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { formatDateTime } from '../../util/time.ts'
 import { formatBytes, formatMiB, plural } from '../../util/units.ts'
-import { freeName, nameProblem } from '../names.ts'
+import { freeName } from '../names.ts'
 import { undoingAll, undoSentence, useUndoHours } from '../recycle-bin/undo.ts'
 import { poolsOfHosts } from '../vms/vm-pools.ts'
 import { poolOption } from '../volumes/PoolField.tsx'
@@ -135,7 +136,7 @@ function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { save
       if (await confirm(question)) restore.mutate()
     },
   })
-  const nameIssue = replaced ? null : nameProblem(name, new Set(), 'virtual machine')
+  const nameIssue = replaced ? null : nameProblem(name)
   const isChosen = (id: string | undefined) => id === NO_ADAPTER || networks.some(each => each.id === id)
   const noNetwork = nics.every(({ id }) => isChosen(draft.networks[id])) ? null : 'Choose a network for each adapter'
   const noIdentity = identity === null ? 'Choose a copy or a takeover first' : null

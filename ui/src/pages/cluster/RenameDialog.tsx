@@ -1,10 +1,10 @@
 import type { Cluster } from '../../../../mgmt/api-types.ts'
+import { nameProblem } from '../../../../mgmt/src/core/api/name.rules.ts'
 import { api, getTagged } from '../../api/client.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useForm } from '../../forms/useForm.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { nameProblem } from '../names.ts'
 
 export function RenameDialog({ cluster, onClose }: { cluster: Cluster; onClose: () => void }) {
   const form = useForm({
@@ -15,7 +15,7 @@ export function RenameDialog({ cluster, onClose }: { cluster: Cluster; onClose: 
     refresh: [['members']],
     onSuccess: onClose,
   })
-  const problem = nameProblem(form.draft.name, new Set(), 'cluster')
+  const problem = nameProblem(form.draft.name)
   return (
     <FormDialog
       size="sm"

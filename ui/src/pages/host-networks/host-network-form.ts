@@ -1,8 +1,8 @@
 import type { HostNetwork, HostNetworkConfig, HostNetworkRoute, Uplink } from '../../../../mgmt/api-types.ts'
+import { nameProblem } from '../../../../mgmt/src/core/api/name.rules.ts'
 import { formatAddress, isAddress, parseAddress } from '../../../../mgmt/src/core/lib/ip.ts'
 import { isSameName } from '../../../../mgmt/src/network/host-networks/host-network.rules.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import { nameProblem } from '../names.ts'
 
 /** Form values of uplinks and host networks. The service checks everything but the format of numbers. */
 
@@ -79,7 +79,7 @@ export const uplinkOf = ({ name, bondMode, mtu, interfaces }: UplinkDraft): Upli
 })
 
 export function draftIssues(draft: HostNetworkDraft | UplinkDraft): Issues {
-  const name = nameProblem(draft.name.trim(), new Set(), '')
+  const name = nameProblem(draft.name.trim())
   const hasHost = 'vlan' in draft ? hostNetworkOf(draft).hosts.length > 0 : uplinkOf(draft).hosts.length > 0
   const needed = 'vlan' in draft ? 'Enter an address for at least one host.' : 'Select at least one network interface.'
   return {

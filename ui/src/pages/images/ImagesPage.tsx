@@ -189,7 +189,7 @@ export function ImagesPage() {
         }
       />
       {copied && <ImageCopies image={copied} onClose={() => setCopied(null)} />}
-      {edited && <EditDialog item={edited} kind="images" others={query.data} onClose={() => setEdited(null)} />}
+      {edited && <EditDialog item={edited} kind="images" onClose={() => setEdited(null)} />}
     </DropZone>
   )
 }

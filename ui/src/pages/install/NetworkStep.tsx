@@ -5,8 +5,9 @@ import { queries } from '../../api/queries.ts'
 import { Combobox } from '../../ui/Combobox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
+import { hostNameProblem } from '../cluster/host-name.ts'
 import { ManagementForm } from '../hosts/network/ManagementForm.tsx'
-import { hostNameProblem, type InstallDraft } from './install-draft.ts'
+import type { InstallDraft } from './install-draft.ts'
 
 /** The name, time zone and network of the installed host. */
 export function NetworkStep(props: {
@@ -33,7 +34,7 @@ export function NetworkStep(props: {
       <Field
         label="Host name"
         hint={keeps ? 'Leave empty to keep the current name.' : 'Leave empty to choose it at setup.'}
-        error={errors.hostName ?? hostNameProblem(draft.hostName) ?? undefined}
+        error={errors.hostName ?? hostNameProblem(draft.hostName, false)}
       >
         <Input value={draft.hostName} onChange={event => onChange({ ...draft, hostName: event.target.value.trim() })} />
       </Field>

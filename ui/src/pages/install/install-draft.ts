@@ -1,4 +1,5 @@
 import type { InstallationAnswers, InstallationDisk, InstallationPlan } from '../../../../mgmt/api-types.ts'
+import { hostNameProblem } from '../cluster/host-name.ts'
 import { configOf, draftOf, type ManagementDraft, whyNotSubmit } from '../hosts/network/management-form.ts'
 import { serversOf } from '../hosts/time/time-form.ts'
 import { passwordProblem } from '../login/password-rules.ts'
@@ -79,10 +80,6 @@ export function stepsFor({ policy }: InstallDraft, disk: InstallationDisk | unde
   return STEPS.map(({ id }) => id).filter(id => id !== 'encryption' || !skipEncryption)
 }
 
-const HOST_NAME = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/
-export const hostNameProblem = (name: string): string | null =>
-  name === '' || HOST_NAME.test(name) ? null : 'Use lower-case letters, digits and dashes; no dash at either end.'
-
 function whyNotEncrypt(draft: InstallDraft, disk: InstallationDisk | undefined): string | null {
   const keeps = draft.policy === 'keep-data' && disk?.encrypted === true
   if (draft.encryption === 'none') return keeps ? 'Choose how to unlock the existing data' : null
@@ -102,7 +99,7 @@ export function whyNotNext(step: StepId, draft: InstallDraft, disk: Installation
       return whyNotEncrypt(draft, disk)
     case 'network':
       // Unlike a change, an installation may keep all defaults.
-      return whyNotSubmit(draft.network, { method: 'dhcp', vlan: -1 }) ?? hostNameProblem(draft.hostName)
+      return whyNotSubmit(draft.network, { method: 'dhcp', vlan: -1 }) ?? hostNameProblem(draft.hostName, false) ?? null
     case 'administrator': {
       const required = draft.password !== '' || draft.passwordRepeated !== ''
       return passwordProblem(draft.password, draft.passwordRepeated, required)?.message ?? null

@@ -1,9 +1,8 @@
-import { useQuery } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
 import type { PoolSource } from '../../../../mgmt/api-types.ts'
+import { nameProblem } from '../../../../mgmt/src/core/api/name.rules.ts'
 import { useSession } from '../../api/can.ts'
-import { fieldErrors, toFailure } from '../../api/errors.ts'
-import { queries } from '../../api/queries.ts'
+import { fieldErrors } from '../../api/errors.ts'
 import { useComputeHosts } from '../../api/useComputeHosts.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
@@ -11,7 +10,6 @@ import { Field } from '../../ui/Field.tsx'
 import { Input, TextArea } from '../../ui/Input.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Select } from '../../ui/Select.tsx'
-import { nameProblem, takenNames } from '../names.ts'
 import { poolApi } from './pool-api.ts'
 import { POOL_FORMS } from './pool-forms.ts'
 import { useEncryptionFields } from './useEncryptionFields.tsx'
@@ -26,7 +24,6 @@ const ofSource = (errors: Readonly<Record<string, string>>) =>
 /** Creates a pool: first its type, then only the fields of that type. */
 export function CreatePool({ onClose }: { onClose: () => void }) {
   const hosts = useComputeHosts() ?? []
-  const taken = takenNames(useQuery(queries.pools()).data)
   const [type, setType] = useState<PoolSource['type']>('disk')
   const [host, setHost] = useState('')
   const [source, setSource] = useState<PoolSource | null>(null)
@@ -37,7 +34,7 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
   const key = useRef(crypto.randomUUID())
   const here = useSession()?.hostName
   const hostId = host || (hosts.find(each => each.name === here) ?? hosts[0])?.id
-  const nameIssue = nameProblem(name, taken, 'pool')
+  const nameIssue = nameProblem(name)
   const form = POOL_FORMS.find(each => each.type === type)
   const encryption = useEncryptionFields(source, hostId, shown)
   const mixing = useMixedDisks(
@@ -66,7 +63,6 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
     quiet: true,
   })
   const refused = fieldErrors(create.error)
-  const isTaken = create.error && toFailure(create.error).code === 'name_taken'
   const submit = () => {
     setShown(true)
     if (nameIssue || source === null || !encryption.isComplete) return
@@ -122,11 +118,7 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
       )}
       {mixing.field}
       {encryption.fields}
-      <Field
-        label="Name"
-        error={isTaken ? 'Another pool already has this name.' : (refused.name ?? (shown ? nameIssue : undefined))}
-        required
-      >
+      <Field label="Name" error={refused.name ?? (shown ? nameIssue : undefined)} required>
         <Input value={name} onChange={event => setName(event.target.value)} />
       </Field>
       <Field label="Description">

@@ -10,12 +10,11 @@ import { poolApi } from './pool-api.ts'
 
 interface Props {
   pool: Pool
-  pools: readonly Pool[] | undefined
   onClose: () => void
 }
 
 /** Changes name and description of a pool, and the address of an NFS server or an existing Ceph cluster. */
-export function EditPool({ pool: latest, pools, onClose }: Props) {
+export function EditPool({ pool: latest, onClose }: Props) {
   const pool = withApiName(latest)
   const form = useForm({
     resource: pool,
@@ -34,7 +33,7 @@ export function EditPool({ pool: latest, pools, onClose }: Props) {
   const change = addressChange(pool, address)
   const problem = 'problem' in change ? change.problem : null
   return (
-    <NamesDialog item={pool} kind="pools" others={pools} form={form} problem={problem} onClose={onClose}>
+    <NamesDialog item={pool} form={form} problem={problem} onClose={onClose}>
       {address?.type === 'nfs' && (
         <>
           <Field label="Server" hint="A new address must point to the same directory.">

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { ArrowUp, Plus, Trash2 } from 'lucide-react'
 import type { RecoveryPlan, StandbyVm } from '../../../../mgmt/api-types.ts'
+import { nameProblem } from '../../../../mgmt/src/core/api/name.rules.ts'
 import { api } from '../../api/client.ts'
 import { byId } from '../../api/current.ts'
 import { queries } from '../../api/queries.ts'
@@ -17,7 +18,6 @@ import { Select } from '../../ui/Select.tsx'
 import { byName } from '../../util/sort.ts'
 import { optionOf } from '../backups/backup-labels.ts'
 import { NumberField, Section } from '../backups/FormDialog.tsx'
-import { nameProblem } from '../names.ts'
 import { AddressFields, addressProblems, TenancyFields } from './MappingFields.tsx'
 import { PLAN_KEYS } from './plan-queries.ts'
 
@@ -173,7 +173,7 @@ export function EditPlan({ plan, standbys, onClose }: Props) {
     addresses ? Object.values(addressProblems(addresses)) : [],
   )
   const title = plan ? `Edit ${plan.name}` : 'Create recovery plan'
-  const nameIssue = nameProblem(name, new Set(), 'recovery plan')
+  const nameIssue = nameProblem(name)
   return (
     <FormDialog
       title={title}

@@ -71,6 +71,8 @@ export function PlanCard({ plan, standbys }: { plan: RecoveryPlan; standbys: rea
     if (await confirm({ title: `Delete ${name}?`, message, action: 'Delete' })) remove.mutate()
   }
   const busy = state.lastRun?.endedAt === null ? 'The plan is running' : null
+  // Deleting the plan ends a test.
+  const whyKept = state.lastRun?.type === 'test' ? null : busy
   const notReady = state.vms.some(vm => vm.status === 'ready') ? null : 'None of its standby VMs is ready'
   const canReverse = state.vms.some(vm => vm.siteId !== null && ['failed-over', 'reversed'].includes(vm.status))
   const canUndo = state.vms.some(vm => vm.siteId !== null && ['failed-over', 'failed-back'].includes(vm.status))
@@ -102,7 +104,7 @@ export function PlanCard({ plan, standbys }: { plan: RecoveryPlan; standbys: rea
         <MenuItem disabledReason={denied} onSelect={() => setDialog('edit')}>
           Edit…
         </MenuItem>
-        <MenuItem danger disabledReason={denied} onSelect={() => void askToRemove()}>
+        <MenuItem danger disabledReason={denied ?? whyKept} onSelect={() => void askToRemove()}>
           Delete…
         </MenuItem>
       </Menu>

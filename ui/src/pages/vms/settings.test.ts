@@ -28,9 +28,9 @@ it('sends only differences, in the format of the API', () => {
 })
 
 it('finds settings that cannot be saved', () => {
-  const draft = { ...settingsOf(vm), name: 'DB', tags: ['x'.repeat(99)] }
-  expect(Object.keys(settingsIssues(draft, new Set(['db'])))).toEqual(['name', 'tags'])
-  expect(settingsIssues(settingsOf(vm), new Set(['db']))).toEqual({})
+  const draft = { ...settingsOf(vm), name: 'two words', tags: ['x'.repeat(99)] }
+  expect(Object.keys(settingsIssues(draft))).toEqual(['name', 'tags'])
+  expect(settingsIssues(settingsOf(vm))).toEqual({})
 })
 
 it('gives a VM a position in the start order, and removes it again', () => {
@@ -40,7 +40,7 @@ it('gives a VM a position in the start order, and removes it again', () => {
   expect(changes).toEqual({ autostart: true, protected: true, startOrder })
   const after = { ...vm, config: { ...vm.config, autostart: true, protected: true, startOrder } }
   expect(changesOf(after, { ...settingsOf(after), startPosition: '' })).toEqual({ startOrder: null })
-  expect(Object.keys(settingsIssues({ ...draft, startPosition: '0', startDelay: '-1' }, new Set()))).toEqual([
+  expect(Object.keys(settingsIssues({ ...draft, startPosition: '0', startDelay: '-1' }))).toEqual([
     'startPosition',
     'startDelay',
   ])

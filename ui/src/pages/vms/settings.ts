@@ -1,6 +1,6 @@
 import type { Vm, VmUpdate } from '../../../../mgmt/api-types.ts'
+import { nameProblem } from '../../../../mgmt/src/core/api/name.rules.ts'
 import { isWithin, LIMITS } from '../../../../mgmt/src/model/hardware/limits.rules.ts'
-import { nameProblem } from '../names.ts'
 import type { VmDraft } from './create/draft.ts'
 import { tagsProblem } from './create/validate.ts'
 
@@ -35,9 +35,9 @@ export function settingsOf({ name, config }: Pick<Vm, 'name' | 'config'>): Setti
 }
 
 /** Errors that prevent saving the settings, by field. */
-export function settingsIssues(draft: SettingsDraft, takenNames: ReadonlySet<string>): SettingsIssues {
+export function settingsIssues(draft: SettingsDraft): SettingsIssues {
   const issues: SettingsIssues = {}
-  const name = nameProblem(draft.name, takenNames, 'VM')
+  const name = nameProblem(draft.name)
   if (name) issues.name = name
   if (draft.description.length > 2000) issues.description = 'Use 2,000 characters or fewer.'
   const tags = tagsProblem(draft.tags)

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useRef, useState } from 'react'
 import type { Snapshot, Volume } from '../../../../mgmt/api-types.ts'
+import { nameProblem } from '../../../../mgmt/src/core/api/name.rules.ts'
 import { fieldErrors } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
@@ -8,7 +9,7 @@ import { useAction } from '../../components/useAction.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { Select } from '../../ui/Select.tsx'
-import { freeName, nameProblem, takenNames } from '../names.ts'
+import { freeName, takenNames } from '../names.ts'
 import { leastGiB, wholeNumber } from '../vms/create/draft.ts'
 import { poolOption } from './PoolField.tsx'
 import { type Provisioning, ProvisioningField } from './ProvisioningField.tsx'
@@ -30,7 +31,7 @@ type Props = {
 export function CloneVolume({ volume, snapshot, children, onClose }: Props) {
   const { sizeBytes } = volume.config
   const pools = useQuery(queries.pools()).data ?? []
-  const taken = takenNames(useQuery(queries.volumes()).data, volume.id)
+  const taken = takenNames(useQuery(queries.volumes()).data)
   const user = useQuery(queries.vms()).data?.find(vm => vm.id === volume.state.attachedTo?.id)
   const least = leastGiB(sizeBytes)
   const [name, setName] = useState(() => freeName(`${volume.name.slice(0, 57)}-clone`, taken))
@@ -46,7 +47,7 @@ export function CloneVolume({ volume, snapshot, children, onClose }: Props) {
   const min = snapshot ? 1 : least
   const isLegal = isAsBefore || (gib !== undefined && gib >= min && gib <= 65_536)
   const sizeProblem = isLegal ? undefined : `Use whole GiB, from ${min} to 65,536.`
-  const problem = nameProblem(name, new Set(), 'volume')
+  const problem = nameProblem(name)
   const clone = useAction({
     title: `Clone ${volume.name}`,
     run: () =>

@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
+import { nameProblem } from '../../../../mgmt/src/core/api/name.rules.ts'
 import { fieldErrors } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
@@ -9,7 +10,6 @@ import { Field } from '../../ui/Field.tsx'
 import { Input, TextArea } from '../../ui/Input.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { formatBytes } from '../../util/units.ts'
-import { nameProblem } from '../names.ts'
 import { leastGiB, wholeNumber } from '../vms/create/draft.ts'
 import { PoolField } from './PoolField.tsx'
 import { type Provisioning, ProvisioningField } from './ProvisioningField.tsx'
@@ -45,7 +45,7 @@ export function CreateVolume({ onClose }: { onClose: () => void }) {
   const gib = wholeNumber(draft.gib)
   const least = leastGiB(image?.state.virtualSizeBytes ?? 1)
   const issues = {
-    name: nameProblem(draft.name, new Set(), 'volume'),
+    name: nameProblem(draft.name),
     imageId: draft.source === 'image' && !image ? 'Choose an image.' : undefined,
     sizeBytes: gib === undefined || gib < least || gib > 65_536 ? `Use whole GiB, from ${least} to 65,536.` : undefined,
   }

@@ -1,4 +1,4 @@
-import type { VolumeClone, VolumeCreate, VolumeMove } from '../../../../mgmt/api-types.ts'
+import type { TaskAccepted, VolumeClone, VolumeCreate, VolumeMove } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
 
 /** Changes to volumes. All throw `ApiFailure`. */
@@ -10,5 +10,6 @@ export const volumeApi = {
   move: (id: string, body: VolumeMove) => api('POST', '/volumes/{id}/actions/move', { params: { id }, body }),
   clone: (id: string, body: Omit<VolumeClone, 'description'>, idempotencyKey: string) =>
     api('POST', '/volumes/{id}/actions/clone', { params: { id }, body, idempotencyKey }),
-  delete: (id: string) => api('DELETE', '/volumes/{id}', { params: { id }, ifMatch: '*' }),
+  delete: (id: string, dryRun?: 'true') =>
+    api('DELETE', '/volumes/{id}', { params: { id }, query: { dryRun }, ifMatch: '*' }) as Promise<TaskAccepted>,
 }

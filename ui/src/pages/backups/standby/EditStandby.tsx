@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import type { BackupTarget, StandbyVm } from '../../../../../mgmt/api-types.ts'
+import { nameProblem } from '../../../../../mgmt/src/core/api/name.rules.ts'
 import { api } from '../../../api/client.ts'
 import { byId } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
@@ -8,7 +9,6 @@ import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { formatBytes } from '../../../util/units.ts'
-import { nameProblem } from '../../names.ts'
 import { type Tenancy, TenancyFields } from '../../recovery/MappingFields.tsx'
 import { optionOf } from '../backup-labels.ts'
 import { type Retention, RetentionFields, whyNoRetention } from './RecoveryPoints.tsx'
@@ -49,7 +49,7 @@ export function EditStandby({ standby, targets, onClose }: Props) {
   const sources = useQuery({ ...standbyQueries.sources(draft.backupTargetId), enabled: !replication })
   const source = sources.data?.find(({ vmId }) => vmId === sourceVmId)
   const title = `Edit ${standby.name}`
-  const nameIssue = nameProblem(draft.name, new Set(), 'standby VM')
+  const nameIssue = nameProblem(draft.name)
   return (
     <FormDialog
       title={title}

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { StandbyVm, Vm } from '../../../../../mgmt/api-types.ts'
+import { nameProblem } from '../../../../../mgmt/src/core/api/name.rules.ts'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
@@ -10,7 +11,6 @@ import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { formatDateTime } from '../../../util/time.ts'
-import { nameProblem } from '../../names.ts'
 import { TenancyFields } from '../../recovery/MappingFields.tsx'
 import { usePointPicker } from './PointPicker.tsx'
 import { NetworkFields, whyUnmapped } from './StandbyFields.tsx'
@@ -61,7 +61,7 @@ export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClo
     refresh: [...STANDBY_KEYS, ['vms']],
     onSuccess: onClose,
   })
-  const nameIssue = isReplaced ? undefined : nameProblem(draft.name, new Set(), 'virtual machine')
+  const nameIssue = isReplaced ? undefined : nameProblem(draft.name)
   return (
     <FormDialog
       title={title}

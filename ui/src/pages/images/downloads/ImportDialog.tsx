@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
 import { nameFromFile } from '../../../../../automation/commands/text.ts'
+import { nameProblem } from '../../../../../mgmt/src/core/api/name.rules.ts'
 import { parseChecksum } from '../../../../../mgmt/src/storage/download/checksum.rules.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
@@ -8,7 +9,7 @@ import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { freeName, nameProblem, takenNames } from '../../names.ts'
+import { freeName, takenNames } from '../../names.ts'
 import { PoolField } from '../../volumes/PoolField.tsx'
 import { imageApi } from '../image-api.ts'
 
@@ -35,7 +36,7 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
   const name = ownName ?? nameFromUrl(url.trim(), taken)
   const issues = {
     url: isWebUrl(url.trim()) ? undefined : 'Enter a URL that begins with https:// or http://.',
-    name: nameProblem(name, taken, 'image'),
+    name: nameProblem(name),
     checksum:
       checksum.trim() === '' || parseChecksum(checksum)
         ? undefined

@@ -10,7 +10,7 @@ import { Input } from '../../../ui/Input.tsx'
 import { Modal } from '../../../ui/Modal.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { formatBytes, plural } from '../../../util/units.ts'
-import { freeName, nameProblem, takenNames } from '../../names.ts'
+import { freeName, takenNames, uploadNameProblem } from '../../names.ts'
 import { PoolField } from '../../volumes/PoolField.tsx'
 import { rememberedFiles } from './remembered.ts'
 import { fingerprint, unfinishedFor } from './upload-items.ts'
@@ -70,7 +70,7 @@ function Names({ initial, refused, taken, onClose }: NamesProps) {
   const problemOf = (row: Row) => {
     if (row.continues) return undefined
     const duplicate = rows.some(other => other !== row && other.name.toLowerCase() === row.name.toLowerCase())
-    return duplicate ? 'Two files have this name.' : nameProblem(row.name, taken, 'image')
+    return duplicate ? 'Two files have this name.' : uploadNameProblem(row.name, taken, 'image')
   }
   const problem = rows.map(problemOf).find(Boolean) ?? null
   const rename = (index: number, name: string) =>

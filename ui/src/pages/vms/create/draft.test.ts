@@ -18,7 +18,7 @@ const DISK = '019a0000-0000-7000-8000-000000000002'
 const NET = '019a0000-0000-7000-8000-000000000003'
 const GIB = 2 ** 30
 const UEFI = { firmware: 'uefi', hardwareVirtualisation: true } as const
-const context: DraftContext = { takenNames: new Set(['taken']), imageBytes: undefined, networkIds: new Set([NET]) }
+const context: DraftContext = { imageBytes: undefined, networkIds: new Set([NET]) }
 const play = (...actions: DraftAction[]) => actions.reduce(draftReducer, EMPTY_DRAFT)
 const good = play(
   { type: 'name', name: 'web' },
@@ -54,7 +54,7 @@ describe('a complete draft', () => {
 
 describe('every issue', () => {
   it.each<[string, DraftAction]>([
-    ['name', { type: 'name', name: 'taken' }],
+    ['name', { type: 'name', name: 'two words' }],
     ['isoId', { type: 'image', image: null }],
     ['diskImageId', { type: 'set', values: { source: 'image' } }],
     ['cpus', { type: 'set', values: { cpus: '0' } }],

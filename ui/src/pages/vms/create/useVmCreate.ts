@@ -31,7 +31,7 @@ import { type Capacity, draftIssues, draftWarnings, type Issues } from './valida
 /** Errors of the API, by field; those without a field are shown above the buttons. */
 function apiIssues(error: unknown, draft: VmDraft): Issues {
   if (!error) return {}
-  if (toFailure(error).code === 'name_taken') return { name: 'A VM with this name already exists.' }
+  if (toFailure(error).code === 'name_taken') return { name: toFailure(error).message }
   const issues: Issues = {}
   for (const [path, message] of Object.entries(fieldErrors(error))) {
     const field = fieldOfPath(path, draft.source)
@@ -145,7 +145,6 @@ export function useVmCreate(
   const issues: Issues = {
     ...placement.issues,
     ...draftIssues(draft, {
-      takenNames: taken,
       imageBytes: image?.state.virtualSizeBytes,
       networkIds: new Set(networks?.map(network => network.id)),
     }),

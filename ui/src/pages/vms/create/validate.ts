@@ -1,10 +1,9 @@
+import { nameProblem } from '../../../../../mgmt/src/core/api/name.rules.ts'
 import { isWithin, LIMITS } from '../../../../../mgmt/src/model/hardware/limits.rules.ts'
-import { nameProblem } from '../../names.ts'
 import { type DraftField, leastGiB, memoryMiB, type VmDraft, wholeNumber } from './draft.ts'
 
 /** The data that the draft is validated with; parts that are still loading are omitted. */
 export type DraftContext = {
-  takenNames: ReadonlySet<string>
   /** Size of the selected disk image. */
   imageBytes: number | undefined
   networkIds: ReadonlySet<string>
@@ -49,7 +48,7 @@ export function draftIssues(draft: VmDraft, context: DraftContext): Issues {
   const put = (field: DraftField, problem: string | undefined) => {
     if (problem) issues[field] = problem
   }
-  put('name', nameProblem(draft.name, context.takenNames, 'VM'))
+  put('name', nameProblem(draft.name))
   if (draft.description.length > 2000) put('description', 'Use 2,000 characters or fewer.')
   if (draft.source === 'iso' && draft.isoId === null) put('isoId', 'Choose an ISO, or another boot source.')
   if (draft.source === 'image' && (draft.diskImageId ?? draft.cloudImage) === null)

@@ -4,6 +4,7 @@ import { folderPath, withParents } from '../../../../../mgmt/src/model/folders/f
 import { useDenied } from '../../../api/can.ts'
 import { api, listAll } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
+import { mayBeDeleted } from '../../../components/confirm-deletion.tsx'
 import type { Crumb } from '../../../components/page.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
@@ -25,6 +26,9 @@ export const useFolderCrumbs = (folderId: string | null | undefined): Crumb[] =>
 
 const change = (id: string, body: { parentId: string | null }) =>
   api('PATCH', '/folders/{id}', { params: { id }, body, ifMatch: '*' })
+
+const deleteFolder = ({ id }: Folder, dryRun?: 'true') =>
+  api('DELETE', '/folders/{id}', { params: { id }, query: { moveContents: true, dryRun }, ifMatch: '*' })
 
 /** Actions for folders, and for the VMs in them. */
 export function useFolderActions() {
@@ -59,7 +63,7 @@ export function useFolderActions() {
   })
   const remove = useAction({
     title: (folder: Folder) => `Delete ${folder.name}`,
-    run: ({ id }) => api('DELETE', '/folders/{id}', { params: { id }, query: { moveContents: true }, ifMatch: '*' }),
+    run: folder => deleteFolder(folder),
     refresh: REFRESH,
   })
   /** VMs and folders in it move up: deleting a folder never deletes anything else. */
@@ -72,7 +76,8 @@ export function useFolderActions() {
         ? 'It is empty.'
         : `${what.join(' and ')} in it will be moved ${parent ? `to ${parent.name}` : 'out of it'}.`
     const question = { title: `Delete the folder ${folder.name}?`, message, action: 'Delete', danger: false }
-    if (await confirm(question)) remove.mutate(folder)
+    if ((await mayBeDeleted(folder.name, deleteFolder(folder, 'true'))) && (await confirm(question)))
+      remove.mutate(folder)
   }
   const askToRemove = useAction({
     title: (folder: Folder) => `Delete ${folder.name}`,

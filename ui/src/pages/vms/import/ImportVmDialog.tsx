@@ -11,7 +11,7 @@ import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
 import { formatBytes } from '../../../util/units.ts'
-import { freeName, nameProblem, takenNames } from '../../names.ts'
+import { freeName, takenNames, uploadNameProblem } from '../../names.ts'
 import { PoolField } from '../../volumes/PoolField.tsx'
 import { SHARED_POOL_LABEL, useProtectedPool } from '../../volumes/useProtectedPool.ts'
 import { wholeNumber } from '../create/draft.ts'
@@ -38,7 +38,7 @@ export function ImportVmDialog({ exported, onClose }: Props) {
   const { cpus = String(preview.cpus), memory = String(preview.memoryMiB) } = typed
   const size = { cpus: wholeNumber(cpus), memoryMiB: wholeNumber(memory) }
   const issues = {
-    name: nameProblem(name, takenVms, 'VM'),
+    name: uploadNameProblem(name, takenVms, 'VM'),
     cpus: isWithin(size.cpus, LIMITS.cpus) ? undefined : `Use ${LIMITS.cpus.min} to ${LIMITS.cpus.max}.`,
     memory: isWithin(size.memoryMiB, LIMITS.memoryMiB) ? undefined : `Use at least ${LIMITS.memoryMiB.min} MiB.`,
   }

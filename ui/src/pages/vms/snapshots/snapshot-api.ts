@@ -1,4 +1,10 @@
-import type { Snapshot, SnapshotCreate, SnapshotRevert, SnapshotUpdate } from '../../../../../mgmt/api-types.ts'
+import type {
+  Snapshot,
+  SnapshotCreate,
+  SnapshotRevert,
+  SnapshotUpdate,
+  TaskAccepted,
+} from '../../../../../mgmt/api-types.ts'
 import { api, getTagged } from '../../../api/client.ts'
 import { taggedEntry } from '../../../api/current.ts'
 
@@ -13,6 +19,9 @@ export const snapshotApi = {
     api('PATCH', '/vms/{id}/snapshots/{snapshotId}', { params: { id: vmId, snapshotId: id }, body, ifMatch }),
   revert: (vmId: string, id: string, body: SnapshotRevert) =>
     api('POST', '/vms/{id}/snapshots/{snapshotId}/actions/revert', { params: { id: vmId, snapshotId: id }, body }),
-  delete: (vmId: string, id: string) =>
-    api('DELETE', '/vms/{id}/snapshots/{snapshotId}', { params: { id: vmId, snapshotId: id } }),
+  delete: (vmId: string, id: string, dryRun?: 'true') =>
+    api('DELETE', '/vms/{id}/snapshots/{snapshotId}', {
+      params: { id: vmId, snapshotId: id },
+      query: { dryRun },
+    }) as Promise<TaskAccepted>,
 }

@@ -1,3 +1,4 @@
+import { mayBeDeleted } from '../../../components/confirm-deletion.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
 import { snapshotApi } from './snapshot-api.ts'
@@ -10,6 +11,7 @@ export function useDeleteSnapshot({ id, name, vmId }: { id: string; name: string
     refresh: [['vms'], ['snapshots'], ['tasks']],
   })
   return async () => {
+    if (!(await mayBeDeleted(name, snapshotApi.delete(vmId, id, 'true')))) return
     const message = 'The VM keeps its current state; you can no longer revert to this snapshot.'
     if (await confirm({ title: `Delete ${name}?`, message, action: 'Delete' })) remove.mutate()
   }

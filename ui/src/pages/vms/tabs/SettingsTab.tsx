@@ -1,12 +1,9 @@
-import { useQuery } from '@tanstack/react-query'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
 import { useDenied, useMayEverywhere } from '../../../api/can.ts'
-import { queries } from '../../../api/queries.ts'
 import { CardForm } from '../../../forms/CardForm.tsx'
 import { useForm } from '../../../forms/useForm.ts'
 import { Button } from '../../../ui/Button.tsx'
-import { takenNames } from '../../names.ts'
 import { ScopePermissions } from '../../permissions/ScopePermissions.tsx'
 import { changesOf, settingsIssues, settingsOf } from '../settings.ts'
 import { vmApi } from '../vm-api.ts'
@@ -22,7 +19,7 @@ function SettingsCard({ vm }: { vm: Vm }) {
     done: ({ name }) => `Settings of ${name} saved`,
     refresh: [['vms']],
   })
-  const issues = settingsIssues(form.draft, takenNames(useQuery(queries.vms()).data, vm.id))
+  const issues = settingsIssues(form.draft)
   const reason = denied ?? form.unchanged ?? (Object.values(issues)[0] ? 'Correct the marked fields first' : null)
   return (
     <CardForm

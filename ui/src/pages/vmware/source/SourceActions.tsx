@@ -4,9 +4,9 @@ import { useState } from 'react'
 import type { VmwareSource } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api, type Tagged } from '../../../api/client.ts'
+import { confirmDeletion } from '../../../components/confirm-deletion.tsx'
 import { useNavigateTo } from '../../../components/Link.tsx'
 import { useAction } from '../../../components/useAction.ts'
-import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { paths } from '../../../util/paths.ts'
 import { sourceKey } from '../vmware-queries.ts'
@@ -45,7 +45,7 @@ export function SourceActions({
   })
   const ask = async () => {
     const message = 'Its password and its mapping are deleted. Imported VMs stay, and nothing changes in VMware.'
-    if (await confirm({ title: `Delete ${name}?`, message, action: 'Delete' })) remove.mutate()
+    if (await confirmDeletion('vmware-sources', source, { message })) remove.mutate()
   }
   return (
     <>

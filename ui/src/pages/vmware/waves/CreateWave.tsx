@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { nameProblem } from '../../../../../mgmt/src/core/api/name.rules.ts'
 import { api } from '../../../api/client.ts'
 import { useComputeHosts } from '../../../api/useComputeHosts.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
@@ -8,7 +9,7 @@ import { useAction } from '../../../components/useAction.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { paths } from '../../../util/paths.ts'
-import { freeName, nameProblem, takenNames } from '../../names.ts'
+import { freeName, takenNames } from '../../names.ts'
 import { type WaveDraft, WaveFields, whyIncomplete } from './WaveFields.tsx'
 import { WAVE_KEYS, waveQueries } from './wave-queries.ts'
 
@@ -30,7 +31,7 @@ export function CreateWave({ sourceId, vmIds, onClose }: Props) {
     refresh: WAVE_KEYS,
     onSuccess: ({ id }) => navigate(paths.wave(id)),
   })
-  const nameIssue = nameProblem(draft.name, names, 'wave')
+  const nameIssue = nameProblem(draft.name)
   return (
     <FormDialog
       title="Create wave"

@@ -1,11 +1,11 @@
 import type { ImportWave, WaveVm } from '../../../../../mgmt/api-types.ts'
+import { nameProblem } from '../../../../../mgmt/src/core/api/name.rules.ts'
 import { api } from '../../../api/client.ts'
 import { byId } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useForm } from '../../../forms/useForm.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { nameProblem } from '../../names.ts'
 import { type WaveDraft, WaveFields, whyIncomplete } from './WaveFields.tsx'
 import { WAVE_KEYS } from './wave-queries.ts'
 
@@ -27,7 +27,7 @@ export function EditWave({ wave, onClose }: Props) {
     onSuccess: onClose,
   })
   const { draft, change } = form
-  const nameIssue = nameProblem(draft.name, new Set(), 'wave')
+  const nameIssue = nameProblem(draft.name)
   return (
     <FormDialog
       title={`Edit ${wave.name}`}
@@ -66,7 +66,7 @@ export function RenameVm({ wave, vm, onClose }: Props & { vm: WaveVm }) {
     onSuccess: onClose,
   })
   const { name } = form.draft
-  const nameIssue = name ? nameProblem(name, new Set(), 'virtual machine') : undefined
+  const nameIssue = name ? nameProblem(name) : undefined
   return (
     <FormDialog title={`Rename ${vm.name}`} action="Save" reason={nameIssue} submit={form} onClose={onClose}>
       <Field label="Name after the cutover" hint="Empty for the name that the assessment shows." error={nameIssue}>

@@ -1,5 +1,4 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { Requestor } from '../../core/api/ports.ts'
 import { type InProject, isSameProject } from '../../core/api/project-id.ts'
 
 /** A VM that runs at another site and is replicated back. It keeps its name and its folder here until its failback. */
@@ -13,19 +12,20 @@ export interface ReturningVm extends InProject {
 /** With `name`, only those that return under it. */
 export type ReturningVms = (name?: string) => Promise<ReturningVm[]>
 
-export async function refuseReservedName(returning: ReturningVms, vm: InProject & { name: string; id?: string }) {
-  const holder = (await returning(vm.name)).find(each => each.id !== vm.id && isSameProject(each, vm))
+/** `namesakes` return under the name of `vm`. */
+export function refuseReservedName(namesakes: readonly ReturningVm[], vm: InProject & { name: string; id?: string }) {
+  const holder = namesakes.find(each => each.id !== vm.id && isSameProject(each, vm))
   if (holder === undefined) return
   const message = `The name "${holder.name}" belongs to a VM that runs at another site, and returns with its failback. Choose another name.`
   throw new ApiError('name_taken', message, { details: { name: vm.name } })
 }
 
-export async function refuseReservedFolder(
-  returning: ReturningVms,
+export function refuseReservedFolder(
+  returning: readonly ReturningVm[],
   folder: { id: string; name: string },
-  { isMember }: Requestor,
+  { isMember }: { isMember?: boolean | undefined },
 ) {
-  const holder = (await returning()).find(({ folderId }) => folderId === folder.id)
+  const holder = returning.find(({ folderId }) => folderId === folder.id)
   if (holder === undefined) return
   const advice = isMember ? 'Wait for that.' : `Wait for that, or delete the standby VM "${holder.standbyName}".`
   throw new ApiError('in_use', `"${holder.name}" returns to the folder "${folder.name}" with its failback. ${advice}`)
