@@ -3595,6 +3595,10 @@ export type JoinedHost = {
   name: string
 }
 
+export type KeepUnsafeDefaultRequest = {
+  finding: UnsafeDefaultId
+}
+
 export type KernelConfig = {
   /** Kernel arguments, out of: nomodeset, pcie_aspm=off, pcie_port_pm=off, pci=noaer, pci=nommconf, pci=realloc=on, pci=realloc=off, intel_iommu=off, amd_iommu=off, initcall_blacklist=sysfb_init, intel_idle.max_cstate=1, processor.max_cstate=1, split_lock_detect=off, nvme_core.default_ps_max_latency_us=0, libata.force=noncq, mpt3sas.max_queue_depth=10000, usbcore.autosuspend=-1, reboot=pci */
   arguments: string[]
@@ -7703,6 +7707,22 @@ export type UndoPeriod = {
   hours: number
 }
 
+export type UnsafeDefault = {
+  id: UnsafeDefaultId
+  title: string
+  remedy: string
+  /** where to apply the remedy; at most 100, by name */
+  resources: ResourceRef[]
+  /** of these resources */
+  total: number
+}
+
+export type UnsafeDefaultId = 'mac-spoofing' | 'reach' | 'tags' | 'memory-limit' | 'mixed-disks' | 'plain-memory' | 'outsider-grants'
+
+export type UnsafeDefaultList = {
+  items: UnsafeDefault[]
+}
+
 export type UpdateFeed = {
   /** The feed that hosts follow; null when there is none */
   url: string | null
@@ -10117,6 +10137,10 @@ export interface Operations {
       }
       response: ChainVerdict
     }
+    '/cluster/unsafe-defaults': {
+      request: unknown
+      response: UnsafeDefaultList
+    }
     '/cluster/update-feed': {
       request: unknown
       response: UpdateFeed
@@ -12522,6 +12546,16 @@ export interface Operations {
         body: ChainCopy
       }
       response: ChainHead
+    }
+    '/cluster/unsafe-defaults/actions/keep': {
+      request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
+        body: KeepUnsafeDefaultRequest
+        idempotencyKey?: string
+      }
+      response: undefined
     }
     '/cluster/update-feed/actions/check': {
       request: {

@@ -121,6 +121,7 @@ export const SUBGROUPS: Record<string, string> = {
   'cluster migration': 'Limits for migrations',
   'cluster placement-rule': 'Affinity and anti-affinity rules',
   'cluster rolling-restart': 'Update or restart all hosts, one at a time',
+  'cluster unsafe-default': 'What the defaults of earlier versions have left unsafe',
   'cluster update-feed': 'Find and install new versions',
   'cluster zone': 'Rooms or sites whose hosts fail together',
   'host disk': 'Physical disks',

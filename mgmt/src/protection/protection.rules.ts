@@ -7,7 +7,16 @@ import { candidateOf, membershipIn } from '../network/security/membership.rules.
 import { plainText } from '../storage/volumes/intent.rules.ts'
 import { volumesOf } from '../vms/migration/migration.rules.ts'
 import { verdictOf } from '../vms/obstacles/verdict.rules.ts'
-import { concernedBy, foldersOf, partOf, type RecordOf, vmWith, type World, worldAfter } from './world.rules.ts'
+import {
+  concernedBy,
+  foldersOf,
+  isVolumeEncrypted,
+  partOf,
+  type RecordOf,
+  vmWith,
+  type World,
+  worldAfter,
+} from './world.rules.ts'
 
 /** What protects a VM, and what a change takes away. Pure. */
 
@@ -20,9 +29,6 @@ export interface Protections extends Record<Protection, boolean> {
   /** What keeps it on its host, while high availability is enabled. */
   obstacle: string | null
 }
-
-const isPoolEncrypted = ({ pools }: World, poolId = '') => pools.get(poolId)?.config.source?.encrypted === true
-const isVolumeEncrypted = (world: World, id: string) => isPoolEncrypted(world, world.volumes.get(id)?.config.poolId)
 
 /** Returns whether a VM is in a group that enforces its rules. */
 function filterOf({ groups }: World): (vm: Vm) => boolean {

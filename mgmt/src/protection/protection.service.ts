@@ -11,13 +11,14 @@ import type { Problem } from '../monitoring/alerts/problems.rules.ts'
 import { mixedDiskProblems } from './mixed-disks.rules.ts'
 import type { ProtectionsPort } from './protection.port.ts'
 import { kindsOf, lossesOf, lossesOfLeaving, protectionsOf } from './protection.rules.ts'
-import { apply, concernedBy, emptyWorld, vmWith, WORLD_KINDS } from './world.rules.ts'
+import { apply, concernedBy, emptyWorld, vmWith, WORLD_KINDS, type World } from './world.rules.ts'
 
 const PUBLISH_EVERY_MS = 250
 
 export interface ProtectionService extends Judge, ProtectionsPort, Service {
   /** The losses that tasks have caused unasked, until the protection is back or the service restarts; and mixed disks. */
   problems(): Problem[]
+  readonly world: World
 }
 
 /** Follows the records on which protections depend. With `isStrict`, a loss that was not accepted fails its task. */
@@ -69,6 +70,7 @@ export function createProtectionService(core: Core, { isStrict }: { isStrict: bo
   }
 
   return {
+    world,
     of,
     lossesOfLeaving: hostId => lossesOfLeaving(world, hostId),
     lossesOf: changes => lossesOf(world, changes),

@@ -57,6 +57,9 @@ export function worldAfter(world: World, changes: readonly Change[]): World {
   return next
 }
 
+export const isVolumeEncrypted = ({ pools, volumes }: World, id: string): boolean =>
+  pools.get(volumes.get(id)?.config.poolId ?? '')?.config.source?.encrypted === true
+
 export const hasVolume = ({ config }: { config: { disks: readonly { volumeId: string }[] } }, id: string): boolean =>
   config.disks.some(({ volumeId }) => volumeId === id)
 

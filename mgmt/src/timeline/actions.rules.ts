@@ -60,6 +60,7 @@ export const PHRASES: Readonly<Record<string, string>> = {
   'cluster.high-availability': 'change the high availability settings',
   'cluster.join': 'join a cluster',
   'cluster.key-step': 'take a step of a key rotation',
+  'cluster.keep-unsafe-default': 'keep an unsafe default of an earlier version',
   'cluster.leave': 'remove {} from the cluster',
   'cluster.migration': 'change the migration settings',
   'cluster.pair': 'pair with this host',

@@ -8,7 +8,7 @@ import { needsMicromamba, uses } from './needs.ts'
 /** Parts of features that have a main path, and areas that need other servers, drivers or an installation. */
 const LEFT_TO_OTHERS = [
   ...['bmcs', 'failover-capacity', 'force-quorum-preview', 'iscsi', 'member-keys', 'migration'],
-  ...['placement-preview', 'plans', 'storage-fencing', 'summary', 'timeline', 'update-feed'],
+  ...['placement-preview', 'plans', 'storage-fencing', 'summary', 'timeline', 'unsafe-defaults', 'update-feed'],
 ]
   .map(area => `cluster/${area}`)
   .concat(

@@ -108,6 +108,12 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
       return paths.backups('plans')
     case 'tokens':
       return paths.settings('tokens')
+    case 'settings':
+      return ref.id === 'memory' ? paths.settings('memory') : undefined
+    case 'schedules':
+      return paths.schedules()
+    case 'placement-rules':
+      return paths.cluster('placement')
     default:
       return undefined
   }

@@ -10,6 +10,7 @@ import type { Inventory } from '../inventory.ts'
 import type { Policy } from '../policy.ts'
 import { grantKind, roleKind, userGroupKind } from './grant.kind.ts'
 import type { Grant, GrantConfig } from './grant.schema.ts'
+import { isOutsider } from './outsider.rules.ts'
 import { scopeIdOf } from './rights.rules.ts'
 import { BUILT_IN_ROLES } from './roles.rules.ts'
 
@@ -32,14 +33,8 @@ export function createGrantServices(core: ResourceCore, policy: Policy, inventor
       throw invalid(field, `There is no user named "${unknown}". Users of a directory exist after their first login.`)
   }
 
-  /** Such a grant may be left from the VM's former project. */
-  const isOutsider = ({ user, userGroupId, tokenId, vmId = '' }: GrantConfig) => {
-    const projectOf = (id: string) => projectIdOf(inventory.find(id) ?? {})
-    return !policy.grants.values().some(({ config: other }) => {
-      if (other.user !== user || other.userGroupId !== userGroupId || other.tokenId !== tokenId) return false
-      return other.installation || (other.folderId ? projectOf(other.folderId) : other.projectId) === projectOf(vmId)
-    })
-  }
+  const projectOf = (id: string) => projectIdOf(inventory.find(id) ?? {})
+  const allGrants = () => policy.grants.values().map(({ config }) => config)
   const describe = (config: GrantConfig): Grant['state'] => {
     const { user, userGroupId, tokenId = '', vmId, folderId } = config
     const scopeId = scopeIdOf(config)
@@ -101,7 +96,13 @@ export function createGrantServices(core: ResourceCore, policy: Policy, inventor
       await inventory.load()
       return asStored(all).map(grant => {
         const { config } = grant
-        return { ...grant, state: { ...describe(config), ...(config.vmId && { isOutsider: isOutsider(config) }) } }
+        return {
+          ...grant,
+          state: {
+            ...describe(config),
+            ...(config.vmId && { isOutsider: isOutsider(config, allGrants(), projectOf) }),
+          },
+        }
       })
     },
   })

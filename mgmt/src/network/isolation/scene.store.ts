@@ -1,8 +1,5 @@
-import { z } from 'zod'
-import { Id } from '../../core/api/common.schema.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { projectIdOf } from '../../core/api/project-id.ts'
-import { defineRecord } from '../../core/kinds/declarations.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { type FollowOptions, openSingleton } from '../../core/kinds/record-store.ts'
 import { staticAddressesOf } from '../../model/guest/networks.rules.ts'
@@ -14,16 +11,11 @@ import { withoutLength } from '../overlay/ipv6/ipv6.rules.ts'
 import { overlayStore } from '../overlay/overlay.store.ts'
 import { assignedTo } from '../overlay/ovn.render.ts'
 import { routerKind } from '../routers/router.kind.ts'
+import { isolationRecord } from './isolation.kind.ts'
 import { newestOf, type Scene } from './scene.rules.ts'
 
 /** From this level on, the exceptions of adapters and projects can be stored. */
 const LEVEL = 5
-
-const earlierRecord = defineRecord({
-  key: 'settings/isolation',
-  schema: z.strictObject({ format: z.literal(1), newestEarlierId: Id }),
-  scope: 'installation',
-})
 
 export type Networks = Pick<NetworkService, 'list' | 'leases' | 'infrastructure' | 'reserve'> & {
   readonly uplinkBridge: string
@@ -32,7 +24,7 @@ export type Networks = Pick<NetworkService, 'list' | 'leases' | 'infrastructure'
 /** The part of the scene that is in the records. */
 export function sceneStore({ store, level }: Pick<Core, 'store' | 'level'>, service: Networks) {
   const [vms, projects, routers] = [readKind(store, vmKind), readKind(store, projectKind), readKind(store, routerKind)]
-  const earlier = openSingleton(store, earlierRecord)
+  const earlier = openSingleton(store, isolationRecord)
   const overlays = overlayStore(store)
 
   /** By network and MAC address. */

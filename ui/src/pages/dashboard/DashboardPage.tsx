@@ -19,6 +19,7 @@ import { byName } from './map/tiles.ts'
 import { useStrains } from './map/useStrains.ts'
 import { RecommendationsCard } from './RecommendationsCard.tsx'
 import { ResourceCards } from './ResourceCards.tsx'
+import { UnsafeDefaultsCard } from './UnsafeDefaultsCard.tsx'
 import { VerdictCard } from './VerdictCard.tsx'
 
 const CHART_SECONDS = 600
@@ -51,6 +52,7 @@ function Overview({ map }: { map: ClusterMap }) {
     <>
       <VerdictCard hosts={hosts} slowVms={strains.size} />
       <AlertsCard />
+      <UnsafeDefaultsCard />
       {isEmpty && images && <FirstSteps hasImage={images.length > 0} />}
       <RecommendationsCard recommendations={recommendations} />
       {(hosts.length > 1 || !isEmpty) && <MapView hosts={hosts} strains={strains} recommendations={recommendations} />}

@@ -27,7 +27,7 @@ export const closedSubnets = ({ interfaces }: Pick<Scene, 'interfaces'>): string
 ]
 
 /** Projects that keep their reach of an earlier version, until an administrator decides. */
-export const undecidedProjects = (scene: Scene) =>
+export const undecidedProjects = (scene: Pick<Scene, 'projects' | 'newestEarlierId'>) =>
   scene.projects.filter(
     ({ id, reachableSubnets }) => id !== DEFAULT_PROJECT_ID && reachableSubnets === undefined && isEarlier(scene, id),
   )
