@@ -22,9 +22,16 @@ it('finds rows in which every word occurs', () => {
 })
 
 it('omits columns that do not fit into a narrow table', () => {
-  const some: Column<Vm>[] = [...columns, { id: 'tags', header: 'Tags', from: 'md' }]
+  const some: Column<Vm>[] = [...columns, { id: 'tags', header: 'Tags', width: '5rem', from: 'md' }]
   expect(columnsFor(some, 39)).toEqual(columns)
   expect(columnsFor(some, 40)).toEqual(some)
+})
+
+it('omits the least important columns before the names become too narrow', () => {
+  const fixed = (id: string, from: 'sm' | 'md'): Column<Vm> => ({ id, header: id, width: '15rem', from })
+  const some = [{ id: 'name', header: 'Name' }, fixed('a', 'md'), fixed('b', 'md'), fixed('c', 'sm')]
+  const shown = (rem: number) => columnsFor(some, rem).map(({ id }) => id)
+  expect([56, 55, 40].map(shown).map(String)).toEqual(['name,a,b,c', 'name,a,c', 'name,c'])
 })
 
 it('sorts text naturally, numbers by size and unknown values last', () => {

@@ -18,7 +18,7 @@ export type Column<Row> = {
   /** CSS width; other columns share the remaining space. */
   width?: string
   align?: 'left' | 'right'
-  /** Omitted when the table is narrower than 32, 40, 48, 60, 74, 84 or 96 rem. */
+  /** Omitted when the table is narrower than 32, 40, 48, 60, 74, 84 or 96 rem, or when it would crowd out the names. */
   from?: keyof typeof MIN_REM
   /** Hidden until the user chooses it. */
   optional?: boolean
@@ -38,15 +38,31 @@ export type Column<Row> = {
 /** The columns that the user has shown or hidden, by id. */
 export type ColumnChoice = Readonly<Record<string, boolean>>
 
+/** What the columns without a width keep, such as the name, before any column with `from` is shown. */
+const FLEXIBLE_REM = 11
+const remOf = ({ width }: Pick<Column<never>, 'width'>) => Number(/([\d.]+)rem/.exec(width ?? '')?.[1] ?? FLEXIBLE_REM)
+
 /** The columns that are chosen, or fit into a table; its width differs from the window's. */
 export function columnsFor<Row>(
   columns: readonly Column<Row>[],
   rem: number,
   choice: ColumnChoice = {},
 ): readonly Column<Row>[] {
-  return columns.filter(
-    ({ id, from, optional }) => choice[id] ?? (!optional && (from === undefined || rem >= MIN_REM[from])),
+  const shown = new Set(
+    columns.filter(
+      ({ id, from, optional }) => choice[id] ?? (!optional && (from === undefined || rem >= MIN_REM[from])),
+    ),
   )
+  const fromOf = ({ from }: Column<Row>) => (from === undefined ? 0 : MIN_REM[from])
+  const leastImportantFirst = [...shown]
+    .filter(({ id, from }) => from !== undefined && !choice[id])
+    .sort((a, b) => fromOf(a) - fromOf(b))
+    .reverse()
+  // A table with chosen columns scrolls sideways instead.
+  const isScrolling = [...shown].some(({ id }) => choice[id])
+  for (const column of isScrolling ? [] : leastImportantFirst)
+    if ([...shown].reduce((sum, each) => sum + remOf(each), 0) > rem) shown.delete(column)
+  return [...shown]
 }
 
 /** The width below which a table scrolls sideways, so that chosen columns do not crowd out the names. */

@@ -13,7 +13,9 @@ export function Breadcrumbs({ items }: { items: readonly { key: string; node: Re
               {index > 0 && <ChevronRight aria-hidden className="size-3 shrink-0 text-ink-3 max-sm:hidden" />}
               <li
                 aria-current={last ? 'page' : undefined}
-                className={last ? 'min-w-0 truncate font-medium' : 'shrink-0 text-ink-2 max-sm:hidden'}
+                className={
+                  last ? 'min-w-0 truncate font-medium' : 'max-w-40 shrink-0 truncate text-ink-2 max-sm:hidden'
+                }
               >
                 {node}
               </li>

@@ -56,7 +56,12 @@ function columnsOf(today: string, open: (row: BackupCoverage) => void): Column<B
       header: 'Name',
       value: row => row.name,
       cell: row => (
-        <button type="button" className="truncate font-medium hover:underline" onClick={() => open(row)}>
+        <button
+          type="button"
+          title={row.name}
+          className="max-w-full truncate font-medium hover:underline"
+          onClick={() => open(row)}
+        >
           {row.name}
         </button>
       ),

@@ -9,6 +9,7 @@ import { Ago, useNow } from '../../components/Ago.tsx'
 import { Link } from '../../components/Link.tsx'
 import type { Column } from '../../table/columns.ts'
 import { Badge } from '../../ui/Badge.tsx'
+import { Elided } from '../../ui/Elided.tsx'
 import { paths } from '../../util/paths.ts'
 import {
   formatBytes,
@@ -38,25 +39,11 @@ function Protection({ vm }: { vm: Vm }) {
   )
 }
 
-const LONG_NAME = 16
-const KEPT_END = 6
-
-/** A long name loses its middle, because numbered clones differ only at the end. */
-function NameLink({ vm: { id, name } }: { vm: Vm }) {
-  const link = { href: paths.vm(id), title: name }
-  if (name.length <= LONG_NAME)
-    return (
-      <Link {...link} className="truncate font-medium hover:underline">
-        {name}
-      </Link>
-    )
-  return (
-    <Link {...link} aria-label={name} className="flex min-w-0 font-medium whitespace-nowrap hover:underline">
-      <span className="truncate">{name.slice(0, -KEPT_END)}</span>
-      {name.slice(-KEPT_END)}
-    </Link>
-  )
-}
+const NameLink = ({ vm: { id, name } }: { vm: Vm }) => (
+  <Link href={paths.vm(id)} title={name} aria-label={name} className="min-w-0 font-medium hover:underline">
+    <Elided name={name} />
+  </Link>
+)
 
 function NameCell({ vm }: { vm: Vm }) {
   return (

@@ -5,6 +5,7 @@ import { Ago } from '../../components/Ago.tsx'
 import { Link } from '../../components/Link.tsx'
 import type { Column } from '../../table/columns.ts'
 import type { Tone } from '../../ui/Badge.tsx'
+import { Elided } from '../../ui/Elided.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
 import { formatBytes } from '../../util/units.ts'
@@ -27,8 +28,8 @@ function Name({ volume, isEncrypted }: { volume: Volume; isEncrypted: boolean })
   const { problem } = volume.state
   return (
     <span className="flex min-w-0 items-center gap-1.5">
-      <span className="truncate font-medium" title={volume.config.description || volume.name}>
-        {volume.name}
+      <span className="min-w-0 font-medium" title={volume.config.description || volume.name}>
+        <Elided name={volume.name} />
       </span>
       {isEncrypted && <EncryptedMark />}
       {problem && (

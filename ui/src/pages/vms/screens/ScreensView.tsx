@@ -6,6 +6,7 @@ import { vmWords } from '../../../search/words.ts'
 import { FilterBox } from '../../../table/Toolbar.tsx'
 import { useRows } from '../../../table/useRows.ts'
 import { useView } from '../../../table/useView.ts'
+import { Elided } from '../../../ui/Elided.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'
 import { paths } from '../../../util/paths.ts'
 import { useVmColumns } from '../useVmColumns.ts'
@@ -52,8 +53,8 @@ function Tile({ vm }: { vm: Vm }) {
       <Link ref={ref} href={paths.vm(vm.id, 'console')} className="block overflow-hidden rounded-md border">
         <span className="block aspect-video bg-black">{isOn(vm) && <Picture vm={vm} isSeen={isSeen} />}</span>
         <span className="flex min-h-9 items-center justify-between gap-2 px-3">
-          <span title={vm.name} className="truncate font-medium">
-            {vm.name}
+          <span title={vm.name} className="min-w-0 font-medium">
+            <Elided name={vm.name} />
           </span>
           <StateBadge {...stateView(vm)} />
         </span>
