@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync } from 'node:fs'
 import { writeProviderMirror } from '../../../automation/terraform/package.ts'
 import type { OneResource } from './device-tools.ts'
 import { type Environment, fetchAutomationTools, Workspace } from './workspace.ts'
@@ -10,21 +10,28 @@ export const PLAN = ['plan', '-no-color', '-input=false']
 const SOURCE = 'limiquantix.internal/limiquantix/limiquantix'
 
 export class Tofu extends Workspace {
-  /** With the provider of the work tree, from a directory, and no other source of providers. */
-  static async open(env: Environment): Promise<Tofu> {
+  /** With the provider from a directory, and no other source of providers. */
+  static async open(env: Environment, mirror?: string): Promise<Tofu> {
     const tofu = new Tofu(await fetchAutomationTools(), env)
-    await writeProviderMirror(tofu.path('mirror'))
-    const packed = tofu.path(`mirror/${SOURCE}`)
-    const [version] = Object.keys(JSON.parse(readFileSync(`${packed}/index.json`, 'utf8')).versions)
-    const zip = `terraform-provider-limiquantix_${version}`
-    tofu.write(`mirror/${SOURCE}/${zip}_linux_amd64.zip`, readFileSync(`${packed}/${zip}.zip`))
     tofu.write('.terraformrc', `provider_installation {\n  filesystem_mirror { path = "${tofu.path('mirror')}" }\n}\n`)
     tofu.write(
       'provider.tf.json',
       JSON.stringify({ terraform: { required_providers: { limiquantix: { source: SOURCE } } } }),
     )
-    await tofu.run(TOFU, ['init', '-no-color'])
+    await tofu.install(mirror)
     return tofu
+  }
+
+  /** Installs the provider in this mirror, or that of the work tree, in place of any other. */
+  async install(mirror?: string): Promise<void> {
+    rmSync(this.path('mirror'), { recursive: true, force: true })
+    if (mirror === undefined) await writeProviderMirror(this.path('mirror'))
+    else cpSync(mirror, this.path('mirror'), { recursive: true })
+    const packed = this.path(`mirror/${SOURCE}`)
+    const [version] = Object.keys(JSON.parse(readFileSync(`${packed}/index.json`, 'utf8')).versions)
+    const zip = `terraform-provider-limiquantix_${version}`
+    this.write(`mirror/${SOURCE}/${zip}_linux_amd64.zip`, readFileSync(`${packed}/${zip}.zip`))
+    await this.run(TOFU, ['init', '-upgrade', '-no-color'])
   }
 
   async apply(env: Environment = {}): Promise<string> {

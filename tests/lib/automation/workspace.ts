@@ -26,13 +26,16 @@ export async function accessTo(api: ApiClient) {
   return { LQX_URL: api.url, LQX_TOKEN: secret, LQX_FINGERPRINT: api.pinned.certificate.fingerprint256 }
 }
 
-/** The code block of a page of the manual that begins with the comment `# NAME`. */
-export function exampleOf(page: string, name: string): string {
-  const blocks = readFileSync(inRepo(`docs/${page}.md`), 'utf8').split(/^```.*\n/m)
-  const found = blocks.find(block => block.startsWith(`# ${name}\n`))
-  if (found === undefined) throw new Error(`${page}.md has no example ${name}`)
+/** The code block of a text that begins with the comment `# NAME`. */
+export function exampleIn(markdown: string, name: string): string {
+  const found = markdown.split(/^```.*\n/m).find(block => block.startsWith(`# ${name}\n`))
+  if (found === undefined) throw new Error(`the page has no example ${name}`)
   return found
 }
+
+/** The same in a page of the manual. */
+export const exampleOf = (page: string, name: string): string =>
+  exampleIn(readFileSync(inRepo(`docs/${page}.md`), 'utf8'), name)
 
 /** A user's directory, which is also their home. Programs inherit nothing from this computer. */
 export class Workspace implements Disposable {
