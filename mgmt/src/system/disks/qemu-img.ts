@@ -98,8 +98,10 @@ export async function createEncryptedQcow2(path: string, sizeBytes: number, pass
   await writeFile(keyFile, passphrase, { mode: 0o600, flag: 'wx' })
   const options = 'encrypt.format=luks,encrypt.key-secret=key,encrypt.iter-time=1'
   const secret = ['--object', `secret,id=key,file=${keyFile}`]
+  // Whatever `iter-time` is, QEMU first measures the derivation for seconds of CPU time, which a busy host gives it slowly.
+  const limits = { signal, timeoutMs: 300_000 }
   const create = () =>
-    exec('qemu-img', ['create', '-q', ...secret, '-f', 'qcow2', '-o', options, path, String(sizeBytes)], { signal })
+    exec('qemu-img', ['create', '-q', ...secret, '-f', 'qcow2', '-o', options, path, String(sizeBytes)], limits)
   // Its measurement of the CPU fails when that is faster than the kernel's clock.
   const when = (error: unknown) => /accurate CPU usage/.test(String(error))
   await retry(create, { everyMs: 10, forMs: 10_000, when }).finally(() => rm(keyFile))
