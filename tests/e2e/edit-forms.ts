@@ -136,7 +136,7 @@ export function testEditForms(
     const { needs = [], theirs, read } = withValues(form, values)
     for (const request of needs) await send(api, request)
     await confirmChanges(api)
-    for (const project of projects) {
+    for (const project of form.isIncomplete ? [] : projects) {
       await openForm(page, [withValues(url, values), ...controls], await chooseProject(page, project))
       await saveUntouched(page, form)
       await confirmChanges(api)

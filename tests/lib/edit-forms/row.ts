@@ -21,6 +21,8 @@ export interface EditForm {
   conflicts?: true
   /** It is opened from a list that has only the resources of the project in the top bar. */
   isInProjectList?: true
+  /** Its record lacks required values until the colleague's request, so it cannot be saved untouched. */
+  isIncomplete?: true
 }
 
 export const NAME: EditForm['mine'] = ['Name', 'mine', { name: 'mine' }]

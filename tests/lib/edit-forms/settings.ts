@@ -47,6 +47,7 @@ export const SETTINGS_FORMS: Record<string, EditForm> = {
   },
   ACME: {
     source: 'settings/AcmeForm',
+    isIncomplete: true,
     needs: [['PUT', '/certificate/acme', { enabled: false, directory: '{issuer}' }]],
     open: ['/settings?tab=certificate'],
     mine: ['E-mail', 'mine@example.org', { contact: 'mine@example.org' }],
