@@ -19,6 +19,9 @@ export const HOST_NAME = 'lqx-test'
 export const GUEST_MS = 180_000
 export const TASK_MS = 180_000
 
+/** Beside Ceph, or after a failover, hosts with a kernel of their own are too small to have a budget for their guests. */
+export const liftMemoryLimit = (api: ApiClient) => api.change('PUT', '/api/v1/settings/memory', { limitPercent: null })
+
 /** Shared by the stages of a suite. Earlier stages fill it; reading a missing value throws. */
 export class StageContext {
   /** Time for a task. Several appliances at once need more. */

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { sharedSegment } from '../../image/qemu/arguments.ts'
 import { NfsServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'
-import { HOST_NAME } from './context.ts'
+import { HOST_NAME, liftMemoryLimit } from './context.ts'
 import { watchedMachines } from './denials.ts'
 import { blankDisk } from './disks.ts'
 import { BOOT_MS, CPUS_BESIDE, EmulatedMachine, type ResumeOptions } from './emulated-machine.ts'
@@ -84,8 +84,7 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
     await plugAdapter(this.first, 'segment', '52:54:00:00:00:31')
     await this.connectSegment()
     await until('the first host responds', () => this.logIn().then(() => true), soon)
-    // Beside Ceph, or after a failover, hosts of this size have no budget for their guests.
-    if (image === undefined) await this.api.change('PUT', '/api/v1/settings/memory', { limitPercent: null })
+    if (image === undefined) await liftMemoryLimit(this.api)
   }
 
   private async startClock(since?: number): Promise<void> {

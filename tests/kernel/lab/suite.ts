@@ -3,6 +3,7 @@ import { FIRST_ADDRESS } from '../../containers/lab/container.ts'
 import { addStorageSwitch } from '../../containers/lab/switches.ts'
 import { NfsServer } from '../../lib/storage-servers.ts'
 import { until } from '../../lib/wait.ts'
+import { liftMemoryLimit } from '../../system/context.ts'
 import { freePorts, machineDirectory } from '../../system/machine.ts'
 import { setUp } from '../../system/saved-host.ts'
 import { onAppliance, type Suite } from '../../system/suite.ts'
@@ -56,6 +57,7 @@ export class KernelHosts extends ThreeHosts<KernelHost> {
     await Promise.all([this.machine.boot(), ...others.map(other => this.boot(other))])
     await setUp(this.machine)
     await this.logIn()
+    await liftMemoryLimit(this.api)
   }
 
   async boot({ name, address }: Other): Promise<KernelHost> {

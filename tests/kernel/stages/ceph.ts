@@ -11,7 +11,7 @@ import { controlsOf } from '../../lib/controls.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { hostPath } from '../../system/changes.ts'
-import { GUEST_MS, HOST_NAME, PASSWORD, type StageContext, TASK_MS } from '../../system/context.ts'
+import { GUEST_MS, HOST_NAME, liftMemoryLimit, PASSWORD, type StageContext, TASK_MS } from '../../system/context.ts'
 import { guestConsole } from '../../system/guest-console.ts'
 import { hostNetworksOf } from '../../system/host-network-changes.ts'
 import { rebooted, requestReboot } from '../../system/host-reboot.ts'
@@ -78,6 +78,7 @@ export function cephStage(context: StageContext): void {
     it('needs the programs of Ceph, which a host without a medium gets by upload', async () => {
       const source = { type: 'ceph', disks: ids.slice(0, 3), copies: 2 }
       const refused = await context.api.call('POST', '/api/v1/pools', { body: { name: 'ceph', source } })
+      await liftMemoryLimit(context.api)
       const body = await readFile(cephExtension())
       const uploaded = await context.api.call('POST', `${host}/extensions`, { body, timeoutMs: UPLOAD_MS })
       expect(uploaded.status, uploaded.bytes.toString()).toBe(200)
