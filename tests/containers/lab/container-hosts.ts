@@ -24,8 +24,10 @@ export class ContainerHosts extends ThreeHosts<Container> {
     await this.setUpFirst()
   }
 
-  async bootFirst(): Promise<void> {
+  /** Without `memoryMiB`, it sees the memory of this computer. */
+  async bootFirst(memoryMiB?: number): Promise<void> {
     this.machine = new Container(`${this.name}-alpha`, FIRST_ADDRESS, this.layers)
+    if (memoryMiB !== undefined) this.machine.showMemory(memoryMiB)
     await this.machine.boot()
   }
 

@@ -1,9 +1,10 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ContainerHost } from '../../../image/containers/host.ts'
 import { LAYERS } from '../../../image/containers/root.ts'
+import { meminfoOf } from '../../../image/containers/size.rules.ts'
 import { ROOT } from '../../../image/paths.ts'
 import { consoleFacts } from '../../../image/qemu/serial.ts'
 import { ApiClient } from '../../lib/api.ts'
@@ -130,6 +131,12 @@ export class Container extends ContainerHost implements Machine {
       // A boot replaces the cable, and then reads the mark.
       if (status !== 0 && !/Cannot find device|No such device/.test(stderr)) throw new Error(stderr)
     }
+  }
+
+  /** From its next boot on, it sees this much memory, of which three quarters are always available. */
+  showMemory(totalMiB: number): void {
+    const memory = { totalKiB: totalMiB * 1024, freeKiB: totalMiB * 768 }
+    writeFileSync(join(this.directory, 'own/meminfo'), meminfoOf(readFileSync('/proc/meminfo', 'utf8'), memory))
   }
 
   /** Moves the state partition of a host that is off to a file system of its own, which a test can fill. */

@@ -19,13 +19,15 @@ interface Place {
   /** Of a pool that all hosts share. */
   poolId: string
   backupTarget: NfsExport['source']
+  /** Gets the replica, instead of the first host. */
+  secondSite?: { siteId: string; context: StageContext }
 }
 
 /**
  * Starts a guest that writes all the time, with two snapshots, a backup job and a replica. Returns a function that
  * stops it, and checks that each of them has the writes up to its own time.
  */
-export async function addProtectedCounter({ first, hostOf, hostId, poolId, backupTarget }: Place) {
+export async function addProtectedCounter({ first, hostOf, hostId, poolId, backupTarget, secondSite }: Place) {
   const vm = await startCountingGuest(first(), NAME, { poolId, hostId, ticks: 18 })
   const written = async () => await keepsCounting(await hostOf(vm), vm)
   const countOfVm = async (name: string) =>
@@ -50,7 +52,8 @@ export async function addProtectedCounter({ first, hostOf, hostId, poolId, backu
   const schedule = { every: 'once', date: '2099-01-01' }
   const job = { name: NAME, backupTargetId: target.targetId, vmIds: [vm.id], schedule }
   const { id: jobId } = await first().api.post<{ id: string }>('/api/v1/backup-jobs', job)
-  const replication = { name: NAME, vmId: vm.id, targetHost: HOST_NAME, targetPool: 'local', enabled: false }
+  const where = secondSite ? { siteId: secondSite.siteId } : { targetHost: HOST_NAME }
+  const replication = { name: NAME, vmId: vm.id, ...where, targetPool: 'local', enabled: false }
   const runJob = () => runTask(first(), `/backup-jobs/${jobId}/actions/run`)
   const snapshot = (name: string) => around(() => runTask(first(), `/vms/${vm.id}/snapshots`, { name }))
 
@@ -61,14 +64,14 @@ export async function addProtectedCounter({ first, hostOf, hostId, poolId, backu
   const atReplica = await around(replicate)
 
   return async (): Promise<void> => {
-    expectBetween(await countOnReplica(first(), id), atReplica)
+    expectBetween(await countOnReplica(secondSite?.context ?? first(), id), atReplica)
     const atNewBackup = await around(runJob)
     const last = await written()
     await first().act(vm.id, 'stop')
     const count = await countOfVm(NAME)
     expect(count).toBeGreaterThanOrEqual(last)
     await replicate()
-    expect(await countOnReplica(first(), id)).toBe(count)
+    expect(await countOnReplica(secondSite?.context ?? first(), id)).toBe(count)
 
     const both = async () => {
       const listed = await backups().list(vm.id)
