@@ -227,9 +227,8 @@ describe(`a cluster of ${PREVIOUS} with a second site`, { timeout: 5 * BUSY_MS }
     await visitor.page.getByText('Hosts can give their VMs more').waitFor({ state: 'detached' })
 
     const plain = await contextOf(hosts.api).vm('plain')
-    await hosts.api.change('PATCH', `/api/v1/vms/${plain.id}/nics/${plain.config.nics[0]?.id}`, {
-      allowMacSpoofing: false,
-    })
+    const adapter = `/api/v1/vms/${plain.id}/nics/${plain.config.nics[0]?.id}`
+    await hosts.api.ok('PATCH', adapter, { body: { allowMacSpoofing: false } })
     await hosts.api.change('PATCH', '/api/v1/projects/acme', { reachableSubnets: [`${SITE_SERVER}/32`] })
     await hosts.api.change('PATCH', '/api/v1/schedules/night', { tagProjects: { scope: 'all-except', projectIds: [] } })
     await expect.poll(listed, { timeout: BUSY_MS }).toEqual(['mac-spoofing: customer,nested'])
