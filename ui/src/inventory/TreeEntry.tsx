@@ -64,7 +64,10 @@ export function TreeEntry(props: Props) {
       >
         <span className="truncate">{label}</span>
       </Link>
-      {menu && <span className="not-group-hover:not-group-focus-within:sr-only">{menu(tabIndex)}</span>}
+      {/* An open menu has the focus, and would jump if its button were hidden. */}
+      {menu && (
+        <span className="not-group-hover:not-group-focus-within:not-has-aria-expanded:sr-only">{menu(tabIndex)}</span>
+      )}
       <span
         className={cx('num px-1 text-xs text-ink-3', Boolean(menu) && 'group-focus-within:hidden group-hover:hidden')}
       >

@@ -113,7 +113,7 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
     case 'schedules':
       return paths.schedules()
     case 'placement-rules':
-      return paths.cluster('placement')
+      return paths.cluster('balancing')
     default:
       return undefined
   }
