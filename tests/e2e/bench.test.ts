@@ -9,7 +9,7 @@ it.each([
   { name: 'ui', part: benchUi, figures: 1 },
   { name: 'map', part: benchMap, figures: 2 },
   { name: 'vms', part: benchManyVms, figures: 4 },
-  { name: 'walk', part: benchWalk, figures: 12 },
+  { name: 'walk', part: benchWalk, figures: 13 },
 ])('the part $name of the bench yields its figures', { timeout: 900_000 }, async ({ part, figures }) =>
   expectFigures(await part(), figures),
 )
