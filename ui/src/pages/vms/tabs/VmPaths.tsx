@@ -52,7 +52,7 @@ function DiskPath({ vm, disk, number, isLost }: { vm: Vm; disk: VmDisk; number: 
       stops={[
         {
           icon: HardDrive,
-          name: volume?.name ?? `Disk ${number}`,
+          name: disk.name ?? volume?.name ?? `Disk ${number}`,
           href: paths.volumes(volume?.name),
           detail: volume && formatBytes(volume.config.sizeBytes),
         },
