@@ -69,7 +69,8 @@ export function recoveryStage(hosts: ThreeHosts, tolerate: (fault: RegExp) => vo
       expect
         .poll(() => stateOf(name), { timeout: 2 * BUSY_MS, interval: 300 })
         .toMatchObject({ taskId: null, ...wanted })
-    const untilProtected = (name: string) => untilState(name, { highAvailability: { protected: true, reason: null } })
+    const localPoolOf = async (hostId: string) =>
+      (await hosts.list<Pool>('pools')).find(({ config }) => !config.shared && config.hostId === hostId)?.id
     const preview = () => hosts.api.get<VmRecoveryPreview>(`/api/v1/cluster/members/${ids.bravo}/vm-recovery`)
     const previewOf = async (name: string) => (await preview()).vms.find(each => each.name === name)
     const recover = (names: readonly string[], more: object = {}) =>
@@ -106,7 +107,10 @@ export function recoveryStage(hosts: ThreeHosts, tolerate: (fault: RegExp) => vo
 
     it('protects VMs in a shared pool', { timeout: TEST_MS }, async () => {
       await Promise.all([create('exposed', { hostId: ids.alpha }), create('crasher')])
-      for (const name of ['exposed', 'crasher']) await untilProtected(name)
+      await untilState('crasher', { highAvailability: { protected: true, reason: null } })
+      // Its host is the only voter.
+      const reason = expect.stringContaining('loses quorum')
+      await untilState('exposed', { highAvailability: { protected: false, eligible: true, reason } })
     })
 
     it('admission control refuses a start that needs the reserved memory', { timeout: TEST_MS }, async () => {
@@ -139,8 +143,7 @@ export function recoveryStage(hosts: ThreeHosts, tolerate: (fault: RegExp) => vo
     // Early, because its alert is raised only after a while.
     it('a local disk ends the protection of a VM', { timeout: TEST_MS }, async () => {
       const { hostId } = (await hosts.api.get<Vm>(pathOf('exposed'))).state
-      const local = (await hosts.list<Pool>('pools')).find(({ config }) => !config.shared && config.hostId === hostId)
-      const disk = { sizeGiB: 1, poolId: local?.id }
+      const disk = { sizeGiB: 1, poolId: await localPoolOf(hostId) }
       await taskDone(hosts.api, await hosts.api.post(`${pathOf('exposed')}/disks?acceptLoss=failover`, disk), BUSY_MS)
       const reason = expect.stringContaining('shared pool')
       await untilState('exposed', { highAvailability: { protected: false, reason } })
@@ -155,7 +158,10 @@ export function recoveryStage(hosts: ThreeHosts, tolerate: (fault: RegExp) => vo
       await create('database', { startOrder: { position: 1, delaySeconds: DELAY_SECONDS } })
       await create('excluded', { restartElsewhere: false, autostart: true })
       await create('golden', { template: true, start: false })
-      await create('local', { disks: [{ sizeGiB: 1, bus: 'virtio' }], start: false })
+      await create('local', {
+        disks: [{ sizeGiB: 1, bus: 'virtio', poolId: await localPoolOf(ids.bravo) }],
+        start: false,
+      })
       await create('merging')
 
       const snapshots = `${pathOf('merging')}/snapshots`
