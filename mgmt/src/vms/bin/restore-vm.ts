@@ -193,6 +193,7 @@ export async function planVm(
     ...(manifest.layout ? [openRecords(store, layoutRecord).putting(id, manifest.layout)] : []),
     joiningGroups(core, group => groups.groupIds.includes(group.id), record),
     ...addresses.steps,
+    () => checks.staticAddresses({ projectId, configs: [record.config], isRestored: true }),
     ...belongings.flatMap(plan => plan.steps),
     openRecords(store, deletedRecord).deleting(id),
     openRecords(store, savedVmRecord).deleting(entry.id),

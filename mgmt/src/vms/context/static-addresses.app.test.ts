@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Vm } from '../../model/vms/vm.schema.ts'
 import { type ApiClient, apiClient } from '../../testing/api-client.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
+import { slowCommits } from '../../testing/slow-commits.ts'
 import { created } from '../../testing/tenants.ts'
 
 let t: TestApp
@@ -80,6 +81,20 @@ it('a VM whose address has been taken comes back from the recycle bin with DHCP'
   expect(await refusal('POST', '/deleted-items/old/actions/restore', {})).toMatch(/belongs to "heir"/)
   await api.completed(api.send('POST', '/deleted-items/old/actions/restore', { newAddresses: true }))
   expect((await api.get(`/vms/${id}`)).config.cloudInit.network).toBeNull()
+})
+
+it('of two deleted VMs with one address that are restored simultaneously, only one comes back', async () => {
+  const names = ['earlier', 'later']
+  for (const name of names) {
+    await api.createVm(vm(name, 'uplink', at('198.51.100.41/24')))
+    await api.completed(api.send('DELETE', `/vms/${name}`))
+  }
+  using _ = slowCommits(t.deps.core.store)
+  const errors = names.map(async name => {
+    const { taskId } = (await api.send('POST', `/deleted-items/${name}/actions/restore`, {})).json()
+    return (await t.deps.core.tasks.wait(taskId)).error?.message ?? []
+  })
+  expect((await Promise.all(errors)).flat()).toEqual([expect.stringContaining('198.51.100.41')])
 })
 
 it('clones get static addresses with a gateway that they can reach', async () => {

@@ -80,12 +80,9 @@ export async function planAsNew(
   const planned = await planNewVm(context, contents, wanted, by)
   if (!planned.isCopy) refuseTakenMacs(context, contents, wanted)
   const { projectId, config } = planned.record
-  await context.checks.staticAddresses({
-    projectId,
-    configs: [config],
-    isRestored: true,
-    fieldOf: () => 'disconnected',
-  })
+  const claimAddresses = () =>
+    context.checks.staticAddresses({ projectId, configs: [config], isRestored: true, fieldOf: () => 'disconnected' })
+  await claimAddresses()
   if (wanted.instant) checkInstant(planned, wanted)
   const { folderId, ...folder } = await planFolder(context, contents, planned, by)
   const record = { ...planned.record, config: { ...planned.record.config, ...(folderId && { folderId }) } }
@@ -113,7 +110,7 @@ export async function planAsNew(
     async start() {
       await folder.create()
       const title = `${wanted.instant ? 'Start' : 'Restore'} ${name} from a backup`
-      return await createInTask(context, plan, { kind: 'vm.restore', title, by }, complete)
+      return await createInTask(context, plan, { kind: 'vm.restore', title, by, together: claimAddresses }, complete)
     },
   }
 }

@@ -4,6 +4,7 @@ import { ApiError } from '../../../core/api/errors.ts'
 import type { Requestor } from '../../../core/api/ports.ts'
 import { isSameProject } from '../../../core/api/project-id.ts'
 import { openKind } from '../../../core/kinds/kind-store.ts'
+import type { Step } from '../../../core/kinds/transaction.ts'
 import { newId } from '../../../core/lib/id.ts'
 import { checkQuota } from '../../../core/quotas/within-quota.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
@@ -119,7 +120,7 @@ async function disownKeptVolumes({ core, tools, records }: BackupContext, vmId: 
 export async function createInTask(
   context: BackupContext,
   plan: NewVm,
-  spec: { kind: string; title: string; by: Requestor; more?: ResourceRef[] },
+  spec: { kind: string; title: string; by: Requestor; more?: ResourceRef[]; together?: Step },
   complete: (vm: StoredVm, task: TaskContext) => Promise<void>,
 ): Promise<{ task: Task; vmId: string }> {
   await checkNewQuota(context, plan)

@@ -5,6 +5,7 @@ import { FailoverSettings } from '../../../model/members/failover.schema.ts'
 import type { Vm } from '../../../model/vms/vm.schema.ts'
 import type { Volume } from '../../../storage/storage.schema.ts'
 import { actionOn, type BackupSite, backupSite } from '../../../testing/backups/site.ts'
+import { slowCommits } from '../../../testing/slow-commits.ts'
 
 /** What a restore keeps beside the config of its VM, and what it says beforehand. */
 
@@ -42,6 +43,18 @@ beforeAll(async () => {
   await a.done('/pools', NAS)
 }, 60_000)
 afterAll(() => a.close())
+
+it('of two simultaneous restores of a VM with a static address, only one gets it', async () => {
+  const restore = await backedUp('fixed', { cloudInit: { network: { addresses: ['198.51.100.9/24'] } } })
+  await remove('/vms/fixed')
+  using _ = slowCommits(a.deps.core.store)
+  const outcomes = await Promise.allSettled(
+    ['left', 'right'].map(name => a.done(restore, { name, identity: 'copy', disconnected: false })),
+  )
+  expect(outcomes.flatMap(each => (each.status === 'rejected' ? String(each.reason) : []))).toEqual([
+    expect.stringContaining('198.51.100.9'),
+  ])
+})
 
 it('in place, names every change beforehand, and volumes keep their names and descriptions', async () => {
   await a.done('/volumes', { name: 'appdata', sizeBytes: 2 ** 30, description: 'The orders', poolId: 'nas' })
