@@ -32,7 +32,7 @@ export function storageFeature(
   { core, config, sim, local }: FeatureContext,
   ports: Ports,
 ): Feature<StorageService> & Pick<Ports, 'cephNetworks'> {
-  const openPool = sim?.openPool ?? openRealPool({ poolDir: config.poolDir })
+  const openPool = sim?.openPool ?? openRealPool(config.poolDir, core.log)
   const addresses = () => ports.hosts.get(core.hostId).host.state.addresses
   const others = poolPeers(() => ports.peers)
   const disksOf = (hostId: string) => (core.owns({ hostId }) ? ports.disks.list(hostId) : others.disksOf(hostId))

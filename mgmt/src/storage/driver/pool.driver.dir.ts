@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path'
 import { ApiError } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import { withDiskSocket, withDiskWriter } from '../../system/disks/disk-writer.ts'
 import { removeBrokenBitmaps } from '../../system/disks/qemu-img.bitmaps.ts'
@@ -25,6 +26,7 @@ export interface DirPoolOptions {
   requireMount: boolean
   /** Milliseconds of silence after which an upload's connection is closed. */
   uploadIdleMs?: number
+  log?: Pick<Core['log'], 'warn'> | undefined
 }
 
 /**
@@ -133,7 +135,9 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
         const file = await layers.ensurePermanentName(volume, how)
         if (!how?.isNew) await repairBitmaps(file)
         // A short file is only slower, and a full pool must not keep its VM from starting.
-        await makeLong(file, how).catch(() => {})
+        await makeLong(file, how).catch((err: unknown) =>
+          options.log?.warn({ err, path: file.path }, 'a thin file stays short, so new writes to it are slow'),
+        )
         return file
       },
     },

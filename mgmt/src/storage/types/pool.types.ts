@@ -155,13 +155,13 @@ export const realPoolTypes = ({
   ...options
 }: PoolTypeOptions & Pick<Core, 'workers'> & { encryption: Encryption; mirroring: Mirroring }): PoolTypes => ({
   ceph: cephType(options),
-  disk: withMirror(withEncryption(createDiskType(options.hostId, options.hostsAround), encryption), mirroring),
+  disk: withMirror(withEncryption(createDiskType(options), encryption), mirroring),
   'lvm-thin': withMirror(withEncryption(lvmThinType(options.hostId, options.hostsAround), encryption), mirroring),
   nfs: nfsPoolType(options),
   'shared-disk': withEncryption(sharedDiskType(options), { ...encryption, keys: clusterKeysIn(options.store) }),
 })
 
 /** Opens the host's own pool; `poolDir` is its file system. */
-export function openRealPool({ poolDir }: { poolDir: string }): OpenPool {
-  return () => createDirPool({ root: poolDir, requireMount: true })
+export function openRealPool(poolDir: string, log: PoolTypeOptions['log']): OpenPool {
+  return () => createDirPool({ root: poolDir, requireMount: true, log })
 }

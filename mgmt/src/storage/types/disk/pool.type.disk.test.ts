@@ -43,7 +43,7 @@ vi.mock('../../../system/files/files.ts', () => ({
 const { signal } = new AbortController()
 const task = { signal, others: [], progress: () => {}, log: () => {} }
 const [ALPHA, BRAVO] = [newId(), newId()]
-const [alpha, bravo] = [createDiskType(ALPHA), createDiskType(BRAVO)]
+const [alpha, bravo] = [createDiskType({ hostId: ALPHA }), createDiskType({ hostId: BRAVO })]
 const [pool, again] = [
   { id: newId(), name: 'data' },
   { id: newId(), name: 'again' },
@@ -102,7 +102,10 @@ test('an encrypted pool is taken over with its passphrase', async () => {
 
 test('but not from an owner that is running', async () => {
   disk.label = labelOfHost(ALPHA)
-  const seeing = createDiskType(BRAVO, async () => [{ id: ALPHA, name: 'alpha', isRunning: true, isMember: false }])
+  const seeing = createDiskType({
+    hostId: BRAVO,
+    hostsAround: async () => [{ id: ALPHA, name: 'alpha', isRunning: true, isMember: false }],
+  })
   const taking = seeing.create(again, former, { ...task, devices: ['/dev/mapper/unlocked'] })
   await expect(taking).rejects.toThrow('"alpha", which is running')
   expect(disk.label).toBe(labelOfHost(ALPHA))

@@ -10,7 +10,7 @@ import { isMounted, mountAt, unmountAt } from '../../../system/systemd/mount-uni
 import { diskWithId, requireBlank, requireUnused } from '../../disks/disk.rules.ts'
 import { claimedDisk, isOfOtherHost, labelOfHost, ownerBy, POOL_LABEL } from '../../disks/pool-owner.rules.ts'
 import { isSeenByOthers } from '../../disks/transport.rules.ts'
-import { createDirPool } from '../../driver/pool.driver.dir.ts'
+import { createDirPool, type DirPoolOptions } from '../../driver/pool.driver.dir.ts'
 import { oncePerSize } from '../disk-growth.ts'
 import { refuseUnreachable } from '../lvm-space-cache.ts'
 import { mountPointOf } from '../mount-point.ts'
@@ -29,10 +29,11 @@ const isThere = async (pool: PoolRef, source: DiskSource) =>
 const missing = (disk: string) => new ApiError('unavailable', `The disk "${disk}" is missing. Check its cable or slot.`)
 
 /** A pool on one disk of the host `hostId`, with an XFS file system. */
-export function createDiskType(
-  hostId: string,
-  hostsAround: PoolTypeOptions['hostsAround'] = async () => [],
-): PoolType<DiskSource> {
+export function createDiskType({
+  hostId,
+  hostsAround = async () => [],
+  log,
+}: Pick<PoolTypeOptions, 'hostId' | 'hostsAround'> & Pick<DirPoolOptions, 'log'>): PoolType<DiskSource> {
   const pathOf = ({ id }: PoolRef) => mountPointOf(id)
   const whenResized = oncePerSize()
   const disks = async () => (await inspectJoinedDisks()).disks
@@ -131,6 +132,6 @@ export function createDiskType(
 
     grow: (pool, source) => whenResized(deviceOf(pool, source), () => growXfs(pathOf(pool))),
 
-    open: pool => createDirPool({ root: pathOf(pool), requireMount: true }),
+    open: pool => createDirPool({ root: pathOf(pool), requireMount: true, log }),
   }
 }
