@@ -92,14 +92,14 @@ export async function createQcow2(
 }
 
 /** For a random passphrase, which needs no slow derivation. `path` has to be in a private directory in memory. */
-export async function createEncryptedQcow2(path: string, sizeBytes: number, passphrase: string, signal: AbortSignal) {
+export async function createEncryptedQcow2(path: string, sizeBytes: number, passphrase: string): Promise<void> {
   // QEMU opens a secret by its name, which the socket of a child's standard input does not allow.
   const keyFile = `${path}.key`
   await writeFile(keyFile, passphrase, { mode: 0o600, flag: 'wx' })
   const options = 'encrypt.format=luks,encrypt.key-secret=key,encrypt.iter-time=1'
   const secret = ['--object', `secret,id=key,file=${keyFile}`]
   // Whatever `iter-time` is, QEMU first measures the derivation for seconds of CPU time, which a busy host gives it slowly.
-  const limits = { signal, timeoutMs: 300_000 }
+  const limits = { timeoutMs: 300_000 }
   const create = () =>
     exec('qemu-img', ['create', '-q', ...secret, '-f', 'qcow2', '-o', options, path, String(sizeBytes)], limits)
   // Its measurement of the CPU fails when that is faster than the kernel's clock.

@@ -53,9 +53,10 @@ async function emptyQcow2({ sizeBytes, isEncrypted }: View): Promise<EmptyFile> 
   const known = emptyFiles.get(kind)
   if (known !== undefined) return known
   await using directory = await mkdtempDisposable(join(tmpdir(), 'scratch-'))
-  const [path, signal] = [join(directory.path, 'empty.qcow2'), AbortSignal.timeout(END.forMs)]
+  const path = join(directory.path, 'empty.qcow2')
   const passphrase = isEncrypted ? randomBytes(32).toString('hex') : undefined
-  await (passphrase ? createEncryptedQcow2(path, sizeBytes, passphrase, signal) : createQcow2(path, sizeBytes, signal))
+  if (passphrase) await createEncryptedQcow2(path, sizeBytes, passphrase)
+  else await createQcow2(path, sizeBytes, AbortSignal.timeout(END.forMs))
   const file = { compressed: zstdCompressSync(await readFile(path)), passphrase }
   emptyFiles.set(kind, file)
   return file
