@@ -3,6 +3,7 @@
  * For a millisecond after such a call, the time comes from the processor's counter.
  */
 #include <stdatomic.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
@@ -43,5 +44,13 @@ int gettimeofday(struct timeval *restrict time, void *restrict zone) {
   struct timespec now;
   clock_gettime(CLOCK_REALTIME, &now);
   *time = (struct timeval){now.tv_sec, now.tv_nsec / 1000};
+  return 0;
+}
+
+/* The kernel counts all CPU time as its own. QEMU tunes the key derivation of LUKS by user time, and would never finish. */
+int getrusage(int who, struct rusage *usage) {
+  if (syscall(SYS_getrusage, who, usage) != 0) return -1;
+  timeradd(&usage->ru_utime, &usage->ru_stime, &usage->ru_utime);
+  timerclear(&usage->ru_stime);
   return 0;
 }
