@@ -38,6 +38,14 @@ describe('pages', () => {
     expect(paginate([], { limit: 5 }, String)).toEqual({ items: [], total: 0 })
   })
 
+  it.each([1, 7, 50])('of %i begin a long list, whatever its order', limit => {
+    const sorted = Array.from({ length: 101 }, (_, at) => String(at).padStart(3, '0'))
+    for (const step of [1, 37, 100]) {
+      const mixed = sorted.map((_, at) => sorted[(at * step) % sorted.length] ?? '')
+      expect(paginate(mixed, { limit }, String).items).toEqual(sorted.slice(0, limit))
+    }
+  })
+
   it('continue after the last item even if it was deleted, and include new ones', () => {
     const first = paginate(['a', 'b', 'c'], { limit: 2 }, item => item)
     const second = paginate(['a', 'bb', 'c'], { limit: 2, pageToken: first.nextPage }, item => item)

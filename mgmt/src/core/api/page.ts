@@ -50,6 +50,19 @@ export async function paginateAll<R extends { id: string }, T extends { id: stri
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
+/** The beginning of the sorted list. Most items take one comparison, since they come after all that are kept. */
+function firstOf<T>(items: readonly T[], count: number, inOrder: (a: T, b: T) => number): T[] {
+  let kept: T[] = []
+  let last: T | undefined
+  for (const item of items) {
+    if (last !== undefined && inOrder(item, last) >= 0) continue
+    if (kept.push(item) < 2 * count) continue
+    kept = kept.sort(inOrder).slice(0, count)
+    last = kept.at(-1)
+  }
+  return kept.sort(inOrder).slice(0, count)
+}
+
 /**
  * One page of `items`, sorted by the unique key from `keyOf` (ascending by default). The token contains the last key of
  * the page, so that items that are added or removed in the meantime cause no duplicates or gaps.
@@ -61,19 +74,15 @@ export function paginate<T>(
   order: 'ascending' | 'descending' = 'ascending',
 ): { items: T[]; total: number; nextPage?: string } {
   const sign = order === 'ascending' ? 1 : -1
-  const sorted = items
-    .filter(hasName(query.exactName))
+  const inOrder = (a: { key: string }, b: { key: string }) => sign * compare(a.key, b.key)
+  const previous = query.pageToken === undefined ? undefined : { key: decodePageToken(query.pageToken) }
+  const named = items.filter(hasName(query.exactName))
+  const rest = named
     .map(item => ({ item, key: keyOf(item) }))
-    .sort((a, b) => sign * compare(a.key, b.key))
-  let from = 0
-  if (query.pageToken !== undefined) {
-    const last = decodePageToken(query.pageToken)
-    from = sorted.findIndex(entry => sign * compare(entry.key, last) > 0)
-    if (from === -1) from = sorted.length
-  }
-  const page = sorted.slice(from, from + query.limit)
+    .filter(entry => previous === undefined || inOrder(entry, previous) > 0)
+  const page = firstOf(rest, query.limit, inOrder)
   const last = page.at(-1)
-  const result = { items: page.map(entry => entry.item), total: sorted.length }
-  if (last === undefined || from + page.length >= sorted.length) return result
+  const result = { items: page.map(entry => entry.item), total: named.length }
+  if (last === undefined || page.length === rest.length) return result
   return { ...result, nextPage: encodePageToken(last.key) }
 }
