@@ -4,6 +4,7 @@ import { invalidIssues } from '../api/invalid-field.ts'
 import { nameSome } from '../lib/name-some.ts'
 
 type RawIssue = z.core.$ZodRawIssue
+type Parsed = { value: unknown; issues: RawIssue[] }
 
 /** More than a form shows. A long list can have an issue for each item. */
 const MAX_ISSUES = 20
@@ -88,13 +89,22 @@ function hasLongLists(root: unknown): boolean {
   return false
 }
 
+const isFlood = ({ issues }: Parsed) =>
+  issues.some(issue => issue.code === 'unrecognized_keys' && issue.keys.length > MANY_VALUES)
+
+/** A request is parsed for its names and again for its route, and each pass over so many keys stalls the service. */
+const floods = new WeakMap<object, { schema: z.ZodType; parsed: Parsed }>()
+
 /** Parses a part of a request. Its issues have no messages yet, because wording them all can take longer than parsing. */
-export function parseRequest(schema: z.ZodType, input: unknown): { value: unknown; issues: RawIssue[] } {
+export function parseRequest(schema: z.ZodType, input: unknown): Parsed {
+  const known = floods.get(input as object)
+  if (known?.schema === schema) return known.parsed
   const run = (abortEarly: boolean) =>
     schema._zod.run({ value: input, issues: [] }, { async: false, error: advice, abortEarly }) as z.core.ParsePayload
   const first = run(true)
-  const isFlood = (issue: RawIssue) => issue.code === 'unrecognized_keys' && issue.keys.length > MANY_VALUES
-  return first.issues.length === 0 || first.issues.some(isFlood) || hasLongLists(input) ? first : run(false)
+  const parsed = first.issues.length === 0 || isFlood(first) || hasLongLists(input) ? first : run(false)
+  if (isFlood(parsed) && typeof input === 'object' && input !== null) floods.set(input, { schema, parsed })
+  return parsed
 }
 
 /** The refusal of the first of these issues. */
