@@ -3,6 +3,7 @@ import { ApiError } from '../core/api/errors.ts'
 import { decodePageToken, encodePageToken } from '../core/api/page.ts'
 import type { MemberPort } from '../core/api/peers.ts'
 import type { Permission } from '../core/api/permissions.ts'
+import { nextTurn } from '../core/lib/in-slices.ts'
 import type { Alert } from '../model/alerts/alert.schema.ts'
 import { askHost } from './ask-host.ts'
 import { type HeldQuery, HeldRecords } from './chain.schema.ts'
@@ -97,6 +98,8 @@ export function createTimelineService({ hostId, peers, search, unchainedAlerts }
         let page = first
         yield page.found
         while (page.nextPage !== undefined) {
+          // Neither the store nor a fast client makes it wait.
+          await nextTurn()
           page = await gather({ ...query, pageToken: page.nextPage })
           const lost = page.gaps.find(gap => !first.gaps.some(known => known.hostId === gap.hostId))
           // A download that fails is better than a file that looks complete.

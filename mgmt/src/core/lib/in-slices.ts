@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 let lastTurn = Promise.resolve()
 
 /** Loops that run at the same time take turns, or their slices would add up to one long stall. */
-function nextTurn(): Promise<void> {
+export function nextTurn(): Promise<void> {
   lastTurn = lastTurn.then(() => setImmediate())
   return lastTurn
 }

@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { nextTurn } from '../../core/lib/in-slices.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import { gridOf, highestRows, rowOf } from './heat-map.rules.ts'
 import type { HeatMap, HeatMapQuery, HeatMapRow } from './heat-map.schema.ts'

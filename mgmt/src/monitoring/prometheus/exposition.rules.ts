@@ -30,15 +30,14 @@ export const rendered = ({ samples, ...family }: Family): Rendered => ({
   lines: samples.flatMap(sample => line(family.name, sample)).join('\n'),
 })
 
-/** A family may come in several parts. */
-export function exposition(families: readonly (Family | Rendered)[]): string {
+/** The text in pieces, since it has 4 KiB for each VM. A family may come in several parts. */
+export function exposition(families: readonly (Family | Rendered)[]): string[] {
   const parts = families.map(each => ('lines' in each ? each : rendered(each))).filter(({ lines }) => lines !== '')
-  const lines = [...Map.groupBy(parts, ({ name }) => name)].flatMap(([name, own]) => [
-    `# HELP ${name} ${own[0]?.help}`,
-    `# TYPE ${name} ${own[0]?.type}`,
-    ...own.map(part => part.lines),
-  ])
-  return `${lines.join('\n')}\n`
+  return [...Map.groupBy(parts, ({ name }) => name)].flatMap(([name, own]) =>
+    own.map(
+      ({ help, type, lines }, at) => `${at === 0 ? `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n` : ''}${lines}\n`,
+    ),
+  )
 }
 
 export const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8'

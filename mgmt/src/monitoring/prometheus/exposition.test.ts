@@ -15,7 +15,7 @@ it('values are written with escaped labels, and unknown ones are left out', () =
     },
     { name: 'b_total', type: 'counter', help: 'Nothing is known.', samples: [{ labels: {}, value: Number.NaN }] },
   ])
-  expect(text).toBe(
+  expect(text.join('')).toBe(
     [
       '# HELP a_bytes Bytes.',
       '# TYPE a_bytes gauge',
@@ -29,7 +29,9 @@ it('values are written with escaped labels, and unknown ones are left out', () =
 it('the parts of a family are written together, under one heading', () => {
   const part = (name: string, vm: string) =>
     rendered({ name, type: 'gauge', help: 'Help.', samples: [{ labels: { vm }, value: 1 }] })
-  const lines = exposition([part('a', 'web'), part('b', 'web'), part('a', 'db')]).split('\n')
+  const lines = exposition([part('a', 'web'), part('b', 'web'), part('a', 'db')])
+    .join('')
+    .split('\n')
   expect(lines.slice(0, 5)).toEqual([
     '# HELP a Help.',
     '# TYPE a gauge',

@@ -17,7 +17,7 @@ it('faults are exported, and what is not known is left out', () => {
   const text = exposition([
     ...healthFamilies({ name: 'a' } as Host, health),
     ...cephFamilies([{ pool: { id: '1', name: 'vms' } as Pool, ceph }]),
-  ])
+  ]).join('')
   expect(text.match(/(?<=^limiquantix_).*/gm)).toEqual([
     'host_certificate_expiry_time_seconds{host="a"} 86400',
     'host_mirror_healthy{host="a"} 0',

@@ -14,7 +14,7 @@ export { prometheusRoutes } from './prometheus.routes.ts'
 export function prometheusFeature(
   { core, config, sim, version }: FeatureContext,
   { monitoring }: Ports,
-): Feature<{ text(): Promise<string> }> {
+): Feature<{ text(): Promise<string[]> }> {
   const text = createScrape(core, monitoring, sim ? simulatedMachine : linuxMachine, version)
   const targets = async (domain: string | undefined) => {
     const members = await openRecords(core.store, memberRecord).listReadable()

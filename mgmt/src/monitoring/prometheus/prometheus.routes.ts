@@ -1,11 +1,16 @@
+import { Readable } from 'node:stream'
 import { z } from 'zod'
 import type { Routes } from '../../core/api/http.ts'
 import { operationsOf } from '../../core/api/operations.ts'
+import { inSlices } from '../../core/lib/in-slices.ts'
 import { CONTENT_TYPE } from './exposition.rules.ts'
+
+/** Sent in one turn of the event loop. */
+const PIECES = 50
 
 /** `GET /metrics`: where monitoring systems expect it, and below `/api/v1` like everything else. */
 export const prometheusRoutes =
-  (text: () => Promise<string>): Routes =>
+  (text: () => Promise<string[]>): Routes =>
   api => {
     const { route } = operationsOf(api, 'alerts')
 
@@ -17,6 +22,7 @@ export const prometheusRoutes =
       permission: 'hosts:read',
       sites: api.prefix === '' ? 'closed' : 'open',
       servedBy: 'any',
-      run: async ({ reply }) => reply.type(CONTENT_TYPE).send(await text()),
+      run: async ({ reply }) =>
+        reply.type(CONTENT_TYPE).send(Readable.from(inSlices(await text(), PIECES), { objectMode: false })),
     })
   }

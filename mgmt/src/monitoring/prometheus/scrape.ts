@@ -1,9 +1,9 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
 import { jobKind } from '../../backups/backup.kind.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { inProjectOf, projectIdOf } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
+import { nextTurn } from '../../core/lib/in-slices.ts'
 import { usedByEach } from '../../core/quotas/allocations.ts'
 import { quotaRecordOf } from '../../core/quotas/quota.kind.ts'
 import { QuotaLimits } from '../../core/quotas/quota.schema.ts'
@@ -52,13 +52,13 @@ async function backupsIn(store: Core['store'], port: MonitoringPort) {
   return jobs.length === 0 ? [] : backupFamilies(jobs, await port.backupInventory(), hostIds, Date.now())
 }
 
-/** The text of `/metrics`. */
+/** The text of `/metrics`, in pieces. */
 export function createScrape(
   core: Pick<Core, 'store' | 'hostId'>,
   port: MonitoringPort,
   machine: MachineDriver,
   version: string,
-): () => Promise<string> {
+): () => Promise<string[]> {
   const volumes = readKind(core.store, volumeKind)
   const projects = readKind(core.store, projectKind)
   const slow = {

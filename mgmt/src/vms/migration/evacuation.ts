@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events'
-import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Batch as Placements } from '../../cluster/placement/placement.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { nextTurn } from '../../core/lib/in-slices.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import { whenUnlocked } from '../../core/tasks/when-unlocked.ts'
