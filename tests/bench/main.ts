@@ -23,6 +23,7 @@ import { benchManyVms } from './many-vms.ts'
 import { benchMap } from './map.ts'
 import { benchMigrations } from './migrations.ts'
 import { benchNetworks } from './networks.ts'
+import { benchNfsWrites } from './nfs-writes.ts'
 import { benchNotifications } from './notifications.ts'
 import { benchOperations } from './operations.ts'
 import { benchParallelDisks } from './parallel-disks.ts'
@@ -33,6 +34,7 @@ import { IS_BRIEF } from './scale.ts'
 import { benchSites } from './sites.ts'
 import { benchStartAtOnce } from './start-at-once.ts'
 import { benchStore } from './store.ts'
+import { benchStuckClients } from './stuck-clients.ts'
 import { benchSuccess } from './success.ts'
 import { benchTerraform } from './terraform.ts'
 import { benchThinDisks } from './thin-disks.ts'
@@ -50,6 +52,7 @@ import { benchWrites } from './writes.ts'
 const PARTS: Record<string, () => Promise<Figure[]>> = {
   success: benchSuccess,
   idle: benchIdleHost,
+  'stuck-clients': benchStuckClients,
   api: benchApi,
   cluster: benchCluster,
   sites: benchSites,
@@ -70,6 +73,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   migrations: benchMigrations,
   writes: benchWrites,
   'thin-disks': benchThinDisks,
+  'nfs-writes': benchNfsWrites,
   backups: benchBackups,
   'distant-restore': benchDistantRestore,
   threads: benchThreads,
