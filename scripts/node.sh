@@ -12,12 +12,8 @@ set -eu
 file=${1:?a file is needed}
 shift
 
-if [ "${IMAGE:-}" = no ]; then
-  command -v npm >/dev/null || die "npm is missing; install Node.js 20 or later"
-else
-  "$ROOT/scripts/prerequisites.sh"
-fi
 "$ROOT/scripts/packages.sh"
+[ "${IMAGE:-}" = no ] || "$ROOT/scripts/prerequisites.sh"
 cd "$ROOT"
 # The programs start others of node_modules, as npm's scripts do.
 PATH=$ROOT/node_modules/.bin:$PATH

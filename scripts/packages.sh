@@ -10,6 +10,10 @@ installed=$ROOT/node_modules/.package-lock.json
 if [ -e "$installed" ] && [ -z "$(find "$lock" -newer "$installed")" ]; then
   exit 0
 fi
+# Debian's own packages of Node.js are too old.
+if ! command -v npm >/dev/null || ! node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)'; then
+  die "Node.js 26 or later is needed, with npm; install it from https://nodejs.org"
+fi
 say "installing npm packages"
 cd "$ROOT"
 npm ci --no-audit --no-fund --loglevel=error ||

@@ -17,14 +17,11 @@ installed() {
   [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]
 }
 
-# Print the packages that are missing. Node and npm may come from elsewhere: any
-# recent one will do, since the build brings its own Node along.
+# Print the packages that are missing.
 missing() {
   for package in $required; do
     installed "$package" || printf '%s ' "$package"
   done
-  command -v node >/dev/null || printf 'nodejs '
-  command -v npm >/dev/null || printf 'npm '
 }
 
 command -v dpkg-query >/dev/null || die "this is not Debian; use a machine with Debian 12 or 13"

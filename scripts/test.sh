@@ -22,8 +22,8 @@ worked() { awk -v ticks="$(getconf CLK_TCK)" '/^cpu / { print int(($2 + $3 + $4 
 begin=$(date +%s)
 before=$(worked)
 
-"$ROOT/scripts/prerequisites.sh"
 "$ROOT/scripts/packages.sh"
+"$ROOT/scripts/prerequisites.sh"
 # Before the image is built, which uses the same lists of packages.
 [ "$suite" = check ] || "$ROOT/scripts/cluster-tools.sh" >/dev/null
 cd "$ROOT"

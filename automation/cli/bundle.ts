@@ -14,7 +14,7 @@ export function buildInfo(root: string) {
   return { version: readJson('package.json').version, commands }
 }
 
-/** `lqx` as one script without dependencies, for Node.js 20 or later. */
+/** `lqx` as one script without dependencies, for Node.js 26 or later. */
 export async function bundleLqx(root: string, modules = join(root, 'node_modules')): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [join(root, 'automation/cli/main.ts')],
@@ -22,7 +22,7 @@ export async function bundleLqx(root: string, modules = join(root, 'node_modules
     define: { LQX_BUILD: JSON.stringify(buildInfo(root)) },
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'cjs',
     // The executable of a host can only load Node's modules with `require`.
     supported: { 'dynamic-import': false },
@@ -45,7 +45,7 @@ export async function installedFiles(root: string, modules?: string): Promise<Re
     entryPoints: [join(root, 'automation/cli/launcher.ts')],
     define: { LQX_PROGRAM: JSON.stringify({ file, checksum }) },
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'cjs',
     minify: true,
     write: false,

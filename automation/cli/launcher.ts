@@ -1,6 +1,7 @@
 /**
- * Starts the installed `lqx` with the code that V8 compiled in an earlier run. Node.js 20 has no compile cache of its
- * own. The cache is optional: without it, or with a damaged one, lqx only starts more slowly.
+ * Starts the installed `lqx` with the code that V8 compiled in an earlier run. Node's own compile cache saves less,
+ * because it lacks the functions that are compiled when they are first called. The cache is optional: without it, or
+ * with a damaged one, lqx only starts more slowly.
  */
 import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,6 @@
 /**
- * Builds `lqx` when npm installs it from a git URL. Node.js 20 runs this file from standard input, so it has no type
- * annotations. The clone has no packages; only those that `lqx` needs are installed, as the lock file has them.
+ * Builds `lqx` when npm installs it from a git URL. The clone has no packages; only those that `lqx` needs are
+ * installed, as the lock file has them.
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, realpathSync, unlinkSync, writeFileSync } from 'node:fs'

@@ -23,7 +23,7 @@ async function providerZip(): Promise<{ zip: Uint8Array; notices: PackageNotice[
     define: { RESOURCES: JSON.stringify(resourcesOf(document)) },
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'cjs',
     minify: true,
     metafile: true,

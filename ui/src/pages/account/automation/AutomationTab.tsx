@@ -12,7 +12,7 @@ const toolsAt = ({ origin, host }: Location) => [
     title: 'Command line',
     page: 'command-line',
     file: 'lqx.tgz',
-    text: 'lqx is on every host. On a workstation, it needs Node.js 20 or later.',
+    text: 'lqx is on every host. On a workstation, it needs Node.js 26 or later.',
     code: `npm install -g ./lqx.tgz\nlqx login ${quote(host)}`,
   },
   {
