@@ -15,8 +15,7 @@ export interface AnswerProblem {
 
 /** `notes`: valid text that may be a mistake. */
 export type AnswersResult =
-  | { ok: true; answers: Answers; notes: AnswerProblem[] }
-  | { ok: false; problems: AnswerProblem[] }
+  { ok: true; answers: Answers; notes: AnswerProblem[] } | { ok: false; problems: AnswerProblem[] }
 
 /** Far more than any answer file needs; a disk image given by mistake is refused before it is parsed. */
 export const MAX_CHARACTERS = 256 * 1024

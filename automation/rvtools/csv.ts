@@ -23,7 +23,7 @@ function* rowsOf(name: string, text: string): Grid['rows'] {
   const field = new RegExp(`(?: *"([^"]*(?:""[^"]*)*)"(?!")|(?! *"))([^${separator}\r\n]*)(\r*\n|[^]|$)`, 'y')
   for (let number = 1; field.lastIndex < text.length; number++) {
     const cells: string[] = []
-    for (let end: string | undefined = separator; end === separator; ) {
+    for (let end: string | undefined = separator; end === separator;) {
       const match = field.exec(text)
       if (match === null)
         throw new UnreadableExport(`${name}, row ${number}: a quotation mark is not closed. The file may be truncated.`)

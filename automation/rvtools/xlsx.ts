@@ -16,7 +16,7 @@ const unescaped = (text: string) =>
 function elementsNamed(name: string) {
   const opening = new RegExp(`<((?:\\w+:)?${name})(\\s[^<>]*|/)?>`, 'g')
   return function* (xml: string): Generator<{ tag: string; content: string }> {
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       opening.lastIndex = position
       const [tag, qualified] = opening.exec(xml) ?? []
       if (tag === undefined) return

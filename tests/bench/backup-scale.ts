@@ -33,7 +33,7 @@ export const peakMiB = ({ directory }: LocalEngine): number =>
 async function indexDisk(repository: OpenRepository): Promise<ChunkList> {
   const list = new ChunkList(DISK.sizeBytes, CHUNK_BYTES)
   const packs: object[] = []
-  for (let chunk = 0; chunk < CHUNKS; ) {
+  for (let chunk = 0; chunk < CHUNKS;) {
     const ids = randomBytes(32 * BLOBS_PER_PACK)
     const blobs = Array.from({ length: BLOBS_PER_PACK }, (_, at) => {
       const id = ids.toString('hex', 32 * at, 32 * (at + 1))

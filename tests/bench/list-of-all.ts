@@ -31,7 +31,7 @@ export async function benchListOfAll(): Promise<Figure> {
     workers,
   })
   const times: number[] = []
-  for (let round = 0; round < ROUNDS; ) {
+  for (let round = 0; round < ROUNDS;) {
     const begin = used()
     const all = (await others.list('vms')) as unknown as Vm[]
     JSON.stringify(paginate(all, { limit: 1_000 }, ({ id }) => id))

@@ -37,7 +37,7 @@ const encoded = (...frames: Frame[]) => Buffer.concat(frames.map(frameEncoder())
 function framesIn(input: Buffer, random: Random): Buffer[] {
   if (input.length > 0 && random.oneIn(10)) return [input]
   const frames: Buffer[] = []
-  for (let rest = Buffer.from(input), checksum = 0; rest.length >= 24; ) {
+  for (let rest = Buffer.from(input), checksum = 0; rest.length >= 24;) {
     const frame = rest.subarray(0, 24 + rest.readUInt32BE(16))
     checksum = crc32(Buffer.concat([frame.subarray(0, 20), frame.subarray(24)]), checksum)
     frame.writeUInt32BE(checksum, 20)

@@ -18,7 +18,7 @@ export interface Frame {
 export async function readFrames(path: string): Promise<Frame[]> {
   const file = await readFile(path)
   const frames: Frame[] = []
-  for (let at = FILE_HEADER; at + RECORD_HEADER <= file.length; ) {
+  for (let at = FILE_HEADER; at + RECORD_HEADER <= file.length;) {
     const length = file.readUInt32LE(at + 8)
     const frame = file.subarray(at + RECORD_HEADER, at + RECORD_HEADER + length)
     // The last frame may be incomplete.

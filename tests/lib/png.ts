@@ -41,7 +41,7 @@ export function decodePng(file: Buffer): Picture {
   const channels = CHANNELS[file[25] ?? -1]
   if (file[24] !== 8 || channels === undefined || file[28] !== 0) throw new Error('a PNG of a kind not read here')
   const parts: Buffer[] = []
-  for (let at = 8; at < file.length; ) {
+  for (let at = 8; at < file.length;) {
     const length = file.readUInt32BE(at)
     if (file.toString('latin1', at + 4, at + 8) === 'IDAT') parts.push(file.subarray(at + 8, at + 8 + length))
     at += length + 12

@@ -46,7 +46,7 @@ export async function verityFault(
 
   const perBlock = hashSize / 32
   const sizes: number[] = []
-  for (let count = blocks; count > 1 || sizes.length === 0; ) {
+  for (let count = blocks; count > 1 || sizes.length === 0;) {
     count = Math.ceil(count / perBlock)
     sizes.push(count)
   }

@@ -58,7 +58,7 @@ async function readFrom({ path }: LocalFile, position: number, length: number): 
   const handle = await open(path)
   try {
     const buffer = Buffer.allocUnsafe(length)
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       const { bytesRead } = await handle.read(buffer, done, length - done, position + done)
       if (bytesRead === 0) throw failure('verification_failed', `${path} was truncated while it was being read.`)
       done += bytesRead

@@ -69,7 +69,7 @@ export function auditStore<Details = never>(
     if ((count.get() ?? 0) <= keepRecords) return
     const totals = new Map<string, number>()
     // It ends with the first slice that is not full, because each step comes with a new record.
-    for (let after = 0, counted = SLICE; counted === SLICE; ) {
+    for (let after = 0, counted = SLICE; counted === SLICE;) {
       counted = 0
       for (const { name, count, lastId } of byCaller.all(after)) {
         totals.set(name, (totals.get(name) ?? 0) + count)

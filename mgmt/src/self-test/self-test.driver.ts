@@ -29,14 +29,7 @@ export interface MachineFacts {
 
 /** The requests that the guest understands (`usr/lib/limiquantix/self-test/init`). */
 export type GuestRequest =
-  | 'platform'
-  | 'size'
-  | 'cpu'
-  | 'uptime'
-  | 'write'
-  | 'read-disk'
-  | 'read-memory'
-  | `dhcp ${number}`
+  'platform' | 'size' | 'cpu' | 'uptime' | 'write' | 'read-disk' | 'read-memory' | `dhcp ${number}`
 
 export interface Deadline {
   signal: AbortSignal

@@ -15,7 +15,7 @@ export async function watchForStall(
   ended: AbortSignal,
 ): Promise<void> {
   let before: string | undefined
-  for (let unchanged = 0; unchanged < CHECKS_PER_STALL; ) {
+  for (let unchanged = 0; unchanged < CHECKS_PER_STALL;) {
     await delay(stallMs / CHECKS_PER_STALL, undefined, { signal: ended }).catch(() => {})
     if (ended.aborted) return
     const counters = await countersOf(await pidOf())

@@ -26,7 +26,7 @@ export const monthOf = (time: number): string => new Date(time).toISOString().sl
 export function quantitiesOf(readings: readonly Reading[], since: number): Map<string, Map<string, Metered>> {
   const months = new Map<string, Map<string, Metered>>()
   for (const { projectId, from, to, held } of readings) {
-    for (let at = Math.max(from, since); at < to; ) {
+    for (let at = Math.max(from, since); at < to;) {
       const [year, month] = [new Date(at).getUTCFullYear(), new Date(at).getUTCMonth()]
       const [start, end] = [Date.UTC(year, month), Date.UTC(year, month + 1)]
       const ms = Math.min(to, end) - at

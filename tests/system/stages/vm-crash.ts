@@ -239,7 +239,7 @@ export function vmCrashStage(context: StageContext, otherPool: () => Promise<obj
       await context.act((await context.vm(RUNNING)).id, 'stop')
       for (const vm of Object.keys(now.state.machines)) await done({ kind: 'template', vm, template: false })
       // Originals of linked clones go after them.
-      for (let left = Object.keys(now.state.machines); left.length > 0; ) {
+      for (let left = Object.keys(now.state.machines); left.length > 0;) {
         const free = left.filter(name => left.every(other => !now.basesOf.get(other)?.has(name)))
         for (const vm of free) await done({ kind: 'delete', vm })
         left = left.filter(name => !free.includes(name))

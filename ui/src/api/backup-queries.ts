@@ -24,7 +24,7 @@ export const backupQueries = {
       refetchInterval: INTERVAL_MS,
       async queryFn({ signal }) {
         const rows: BackupCoverage[] = []
-        for (let pageToken: string | undefined; ; ) {
+        for (let pageToken: string | undefined; ;) {
           const page = await api('GET', '/backups/coverage', { query: { ...filter, limit: 1000, pageToken }, signal })
           rows.push(...page.items)
           if (page.nextPage === undefined) return { rows, problems: page.problems }

@@ -105,7 +105,7 @@ async function sendOnce(method: Method, path: string, given: AnyOptions): Promis
 /** A request that would lose something is repeated with the ticket of its refusal, once the user has accepted that. */
 async function send(method: Method, path: string, options: AnyOptions = {}): Promise<Response> {
   let wasNameTyped = isNameTyped()
-  for (let query = options.query ?? {}; ; ) {
+  for (let query = options.query ?? {}; ;) {
     try {
       return await sendOnce(method, path, { ...options, query })
     } catch (error) {

@@ -8,8 +8,7 @@ import { revealFirstError } from './focus.ts'
 
 /** `onSubmit` is for an action that takes an argument, or for a form that checks its fields when sent. */
 export type Submission =
-  | { submit: Progress & { mutate(): void }; onSubmit?: undefined }
-  | { submit?: Progress; onSubmit: () => void }
+  { submit: Progress & { mutate(): void }; onSubmit?: undefined } | { submit?: Progress; onSubmit: () => void }
 
 export type FormDialogProps = Omit<ModalProps, 'open' | 'footer' | 'isChanged'> & {
   /** Label of the main button: a verb. */

@@ -13,7 +13,7 @@ export async function openCurrentCopy(
   given: Membership,
   sync: (copy: ReplicatedStore) => Promise<void>,
 ): Promise<{ membership: Membership; copy: ReplicatedStore }> {
-  for (let membership = given; ; ) {
+  for (let membership = given; ;) {
     const copy = local.openCopy(membership)
     let generation: number
     try {

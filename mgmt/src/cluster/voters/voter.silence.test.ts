@@ -38,7 +38,7 @@ test('measures how long the members of etcd have not responded, whatever the sta
   const silence = voterSilence(client, alpha.id, () => at)
   /** Queries every 2 seconds, as the leader does. */
   const minutes = async (count: number) => {
-    for (const end = at + count * MINUTE; at < end; ) {
+    for (const end = at + count * MINUTE; at < end;) {
       at += 2_000
       await silence([alpha, bravo])
     }

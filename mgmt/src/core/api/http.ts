@@ -23,13 +23,7 @@ export interface OperationDocs {
 
 /** The response headers that matter to a client. */
 export type ResponseHeader =
-  | 'ETag'
-  | 'Location'
-  | 'Upload-Offset'
-  | 'Content-Disposition'
-  | 'Accept-Ranges'
-  | 'Content-Range'
-  | 'Set-Cookie'
+  'ETag' | 'Location' | 'Upload-Offset' | 'Content-Disposition' | 'Accept-Ranges' | 'Content-Range' | 'Set-Cookie'
 
 declare module 'fastify' {
   interface FastifySchema extends Partial<OperationDocs> {}

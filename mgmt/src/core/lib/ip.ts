@@ -138,7 +138,7 @@ function subnetsOfRange(text: string): string[] | undefined {
   if (!first || !last || rest.length > 0 || versionOf(first) !== versionOf(last)) return undefined
   const [version, end] = [versionOf(first), numberOf(last) + 1n]
   const subnets: string[] = []
-  for (let start = numberOf(first); start < end; ) {
+  for (let start = numberOf(first); start < end;) {
     let hostBits = 0n
     while (start % (2n << hostBits) === 0n && start + (2n << hostBits) <= end) hostBits++
     subnets.push(addressOf(start, version) + (hostBits === 0n ? '' : `/${BITS[version] - Number(hostBits)}`))

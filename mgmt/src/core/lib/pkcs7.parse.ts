@@ -12,7 +12,7 @@ interface Element {
 /** The elements of a DER sequence. Throws when one is truncated. */
 function elementsOf(der: Uint8Array): Element[] {
   const found: Element[] = []
-  for (let at = 0; at < der.length; ) {
+  for (let at = 0; at < der.length;) {
     const [tag = 0, short = 0] = der.subarray(at)
     const bytes = short < 0x80 ? 0 : short & 0x7f
     const length = bytes === 0 ? short : der.subarray(at + 2, at + 2 + bytes).reduce((sum, byte) => sum * 256 + byte, 0)

@@ -57,7 +57,7 @@ export class Resumable {
     this.#output = undefined
     let [header, dataBytes] = [Buffer.alloc(0), 0]
     link.on('data', (chunk: Buffer) => {
-      for (let rest = chunk; rest.length > 0 && !link.destroyed; ) {
+      for (let rest = chunk; rest.length > 0 && !link.destroyed;) {
         const piece = rest.subarray(0, dataBytes || HEADER_BYTES - header.length)
         rest = rest.subarray(piece.length)
         if (dataBytes > 0) {

@@ -85,7 +85,7 @@ export function surplusOf(counts: readonly Count[], consumerNamed: ConsumerNamed
   const total = sumOf(accounts)
   // Steps of a hundredth bound the number of rounds.
   const step = Math.ceil((total - keep) / 100)
-  for (let excess = total - keep; excess > 0; ) {
+  for (let excess = total - keep; excess > 0;) {
     const account = heaviest(accounts, keep / 4)
     if (account === undefined) break
     const count = Math.min(step, excess, account.amount)

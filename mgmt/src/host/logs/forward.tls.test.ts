@@ -87,7 +87,7 @@ const begin = (change: object = {}) => {
 function frames(text: string): string[] {
   const bytes = Buffer.from(text)
   const found: string[] = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const space = bytes.indexOf(0x20, at)
     const length = Number(bytes.subarray(at, space).toString())
     if (!Number.isInteger(length) || space === -1) throw new Error(`no frame at ${at}`)

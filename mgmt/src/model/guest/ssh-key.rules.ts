@@ -39,7 +39,7 @@ function fieldsOf(base64: string): string[] | undefined {
   if (!/^[A-Za-z0-9+/]+$/.test(base64) || base64.length % 4 === 1) return undefined
   const bytes = atob(base64)
   const fields: string[] = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = [0, 1, 2, 3].reduce((sum, index) => sum * 256 + bytes.charCodeAt(at + index), 0)
     if (!(at + 4 + length <= bytes.length)) return undefined
     fields.push(bytes.slice(at + 4, at + 4 + length))

@@ -53,7 +53,7 @@ export function streamReader(
 
 /** The whole stream from its beginning, including the bytes that `read` has already consumed. */
 export async function* chunksOf(read: ReadForward): AsyncGenerator<Buffer> {
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const chunk = await read(position, 64 * 1024)
     if (chunk.length === 0) return
     yield chunk

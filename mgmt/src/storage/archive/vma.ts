@@ -39,7 +39,7 @@ export async function* piecesOfVma(
   const targets = new Map(devices.map(({ id, sizeBytes }, file) => [id, { file, sizeBytes, clusters: 0 }]))
   for (const { file, sizeBytes } of targets.values()) yield { file, position: sizeBytes, bytes: Buffer.alloc(0) }
 
-  for (let at = sizeBytes; ; ) {
+  for (let at = sizeBytes; ;) {
     const extent = await read(at, EXTENT_HEADER_BYTES)
     if (extent.length === 0) break
     if (extent.length < EXTENT_HEADER_BYTES) throw cutOff()

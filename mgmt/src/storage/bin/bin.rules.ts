@@ -27,7 +27,7 @@ export function toFree(entries: readonly BinEntry[], poolId: string, bytes: numb
     bytes: bytesIn(own, poolId),
   }))
   const chosen: BinEntry[] = []
-  for (let left = bytes; left > 0; ) {
+  for (let left = bytes; left > 0;) {
     const [largest] = projects.sort((a, b) => b.bytes - a.bytes)
     const entry = largest?.own.shift()
     if (largest === undefined || entry === undefined) break

@@ -122,7 +122,7 @@ export function createLayerFiles(
       const names = await files.listNames(directory)
       // Each of them once: a damaged chain may be circular.
       const left = new Set(names.map(name => join(directory, name)))
-      for (let upper = file; upper.format === 'qcow2' && left.delete(upper.path); ) {
+      for (let upper = file; upper.format === 'qcow2' && left.delete(upper.path);) {
         const base = await baseOf(upper.path)
         if (base === undefined) return
         const path = movedWith(directory, base.path, names) ?? base.path

@@ -36,7 +36,7 @@ function writerOn(client: NbdClient): DiskWriter {
 
   return {
     async write(offset, data) {
-      for (let at = 0; at < data.length; ) {
+      for (let at = 0; at < data.length;) {
         if (length === REQUEST_BYTES || start + length !== offset + at) await send()
         if (length === 0) start = offset + at
         const copied = data.copy(buffer, length, at)

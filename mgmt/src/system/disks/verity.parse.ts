@@ -20,7 +20,7 @@ export function veritySizes(head: Buffer): VeritySizes {
     throw new Error('the verity superblock is damaged')
   }
   let hashBlocks = 1
-  for (let level = blocks; level > 1; ) {
+  for (let level = blocks; level > 1;) {
     level = Math.ceil(level / Math.floor(hashBlock / digest))
     hashBlocks += level
   }

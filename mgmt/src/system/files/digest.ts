@@ -56,7 +56,7 @@ async function hashOnThread(job: Job, progress: (done: number) => void, signal: 
 async function hashHere(file: FileHandle, job: Job, progress: (done: number) => void, signal: AbortSignal) {
   const hash = createHash(job.algorithm)
   const buffer = Buffer.alloc(1024 ** 2)
-  for (let done = 0; ; ) {
+  for (let done = 0; ;) {
     signal.throwIfAborted()
     const { bytesRead } = await file.read(buffer, 0, Math.min(buffer.length, job.sizeBytes - done), job.position + done)
     if (bytesRead === 0) return hash.digest('hex')

@@ -45,7 +45,7 @@ export const appendText = (path: string, text: string, mode: number): Promise<vo
 export async function readObject(path: string, offset: number, length: number): Promise<Buffer> {
   await using file = await open(path)
   const bytes = Buffer.allocUnsafe(length)
-  for (let at = 0; at < length; ) {
+  for (let at = 0; at < length;) {
     const { bytesRead } = await file.read(bytes, at, length - at, offset + at)
     if (bytesRead === 0) return bytes.subarray(0, at)
     at += bytesRead

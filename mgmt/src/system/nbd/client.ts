@@ -91,7 +91,7 @@ export class NbdClient {
 
   /** The status of the context between two offsets, without gaps. */
   async *extents(from: number, to: number): AsyncGenerator<Extent> {
-    for (let offset = from; offset < to; ) {
+    for (let offset = from; offset < to;) {
       const { status } = await this.send(COMMAND.blockStatus, offset, Math.min(to - offset, MAX_STATUS_BYTES))
       if (status === undefined || status.length < 8 || status.readUInt32BE(0) === 0)
         throw new NbdError('the NBD server sent no block status')
@@ -123,7 +123,7 @@ export class NbdClient {
   private async option(code: number, ...parts: Buffer[]): Promise<Buffer[]> {
     const data = Buffer.concat(parts)
     this.socket.write(Buffer.concat([integers([8, MAGIC.option], [4, code], [4, data.length]), data]))
-    for (const replies: Buffer[] = []; replies.length < 16; ) {
+    for (const replies: Buffer[] = []; replies.length < 16;) {
       const head = await this.receiver.take(20)
       const [type, body] = [head.readUInt32BE(12), await this.receiver.take(head.readUInt32BE(16))]
       if (type >= OPTION_REPLY.unsupported) throw new NbdError(`NBD: ${body.toString('utf8', 0, 200)}`)

@@ -45,7 +45,7 @@ function send(socket: Socket, parts: Buffer[]): Promise<unknown> {
 async function negotiate(socket: Socket, receiver: Receiver, disks: Map<string, ReadOnlyDisk>): Promise<ReadOnlyDisk> {
   await send(socket, [integers([8, MAGIC.greeting], [8, MAGIC.option], [2, FIXED_NEWSTYLE_NO_ZEROES])])
   await receiver.take(4)
-  for (let isStructured = false; ; ) {
+  for (let isStructured = false; ;) {
     const head = await receiver.take(16)
     const [code, length] = [head.readUInt32BE(8), head.readUInt32BE(12)]
     if (head.readBigUInt64BE(0) !== MAGIC.option || length > MAX_OPTION_BYTES || code === OPTION.abort)

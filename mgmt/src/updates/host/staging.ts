@@ -97,7 +97,7 @@ async function writePart(
   // Awaited below; until then a failure must not count as unhandled.
   ended.catch(() => {})
   try {
-    for (let left = part.bytes; left > 0; ) {
+    for (let left = part.bytes; left > 0;) {
       const piece = await source.next(left)
       if (piece === undefined) throw failed('The file is truncated. Upload it again.')
       left -= piece.length

@@ -44,7 +44,7 @@ export async function readGuestFile(ask: Ask, path: string): Promise<Buffer> {
 /** Writes a file in the guest, replacing an existing one. After a failure, the part written so far remains. */
 export async function writeGuestFile(ask: Ask, path: string, content: Buffer): Promise<void> {
   await withFile(ask, path, 'wb', async handle => {
-    for (let at = 0; at < content.length; ) {
+    for (let at = 0; at < content.length;) {
       const part = content.subarray(at, at + WRITE_BYTES)
       const { count } = await ask('guest-file-write', Written, { handle, 'buf-b64': part.toString('base64') })
       if (count < 1 || count > part.length) throw new ApiError('unavailable', 'The guest did not write the whole file.')

@@ -143,7 +143,7 @@ function checkParent(child: Layer, expected: number | undefined, parent: Layer, 
 function chainFrom(top: FileDetails, locate: Locate): Chain {
   const chain: Chain = []
   let expected: number | undefined
-  for (let file = top; ; ) {
+  for (let file = top; ;) {
     const { cid, parent, hasParentCid, uuid, extents: lines } = descriptorOf(file)
     if (sectorsOf(lines) * SECTOR > LIMITS.diskGiB.max * 2 ** 30)
       throw new Problem(`${named(file.name)} is larger than 64 TiB.`)

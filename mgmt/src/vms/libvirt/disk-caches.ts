@@ -24,7 +24,7 @@ async function isSmall(file: DiskFile): Promise<boolean> {
 export async function chainOf(top: DiskFile): Promise<ChainFile[]> {
   const chain: ChainFile[] = []
   if (top.format === 'qcow2' && (await isSmall(top).catch(() => true))) return chain
-  for (let file: DiskFile | undefined = top; file !== undefined && chain.length < LONGEST_CHAIN; ) {
+  for (let file: DiskFile | undefined = top; file !== undefined && chain.length < LONGEST_CHAIN;) {
     const found: Awaited<ReturnType<typeof info>> | undefined = await info(file.path, file.format).catch(
       () => undefined,
     )

@@ -159,7 +159,7 @@ export class Session {
           specSet,
           options: { maxObjects: PAGE_OBJECTS },
         })
-        for (const found: T[] = []; ; ) {
+        for (const found: T[] = []; ;) {
           for (const content of page.all('objects')) {
             found.push(convert(managedObject(content)))
             await nextTurn()

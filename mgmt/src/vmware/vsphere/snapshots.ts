@@ -63,7 +63,7 @@ export function snapshotControl(session: Session) {
     const sizeBytes = capacityOf(disk)
     const areas: DiskArea[] = []
     // Each response covers only a part of the disk.
-    for (let startOffset = 0; startOffset < sizeBytes; ) {
+    for (let startOffset = 0; startOffset < sizeBytes;) {
       const part = await session
         .call('QueryChangedDiskAreas', vmRef(vmId), { snapshot, deviceKey, startOffset, changeId }, signal)
         .catch(error => {

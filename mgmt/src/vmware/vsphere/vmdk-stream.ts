@@ -32,7 +32,7 @@ class Reader {
 
   /** Passes the next bytes to `use`, in the pieces in which they arrive. */
   async read(length: number, use?: (piece: Buffer) => void): Promise<void> {
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       if (this.#rest.length === 0) {
         const next = await this.#chunks.next()
         if (next.done) throw new SourceError('unavailable', 'The export has ended before the end of the disk.')

@@ -24,7 +24,7 @@ export async function readRange(disk: ReadOnlyDisk, offset: number, length: numb
 
 /** The areas from `offset` on that are not known to be zeros. */
 export function* usedAreas(disk: ReadOnlyDisk, offset: number): Iterable<DiskArea> {
-  for (let at = offset; at < disk.sizeBytes; ) {
+  for (let at = offset; at < disk.sizeBytes;) {
     const { length, isZero } = disk.extent(at, disk.sizeBytes - at)
     if (!isZero) yield { offset: at, length }
     at += length

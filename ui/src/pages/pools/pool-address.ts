@@ -4,8 +4,7 @@ import { readExport } from '../../../../mgmt/src/storage/types/nfs/export.rules.
 
 /** The address of external storage (NFS, an existing Ceph cluster), as entered. */
 export type PoolAddress =
-  | { type: 'nfs'; server: string; path: string }
-  | { type: 'ceph'; monitors: string; key: string }
+  { type: 'nfs'; server: string; path: string } | { type: 'ceph'; monitors: string; key: string }
 
 /** Null for a pool on disks of hosts. */
 export function addressOf({ config: { source } }: Pool): PoolAddress | null {

@@ -14,8 +14,7 @@ import type { MemoryQuery } from './memory-question.ts'
 
 /** A disk to add: an existing volume, or a new one. */
 export type DiskRequest =
-  | { volumeId: string; bus: VmDisk['bus'] }
-  | { sizeGiB: number; imageId: string | null; bus: VmDisk['bus'] }
+  { volumeId: string; bus: VmDisk['bus'] } | { sizeGiB: number; imageId: string | null; bus: VmDisk['bus'] }
 export type VmDisk = Vm['config']['disks'][number]
 export type VmNic = Vm['config']['nics'][number]
 export type NicRequest = { networkId: string; model: VmNic['model']; mac?: string }

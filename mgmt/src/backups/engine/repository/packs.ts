@@ -57,7 +57,7 @@ export async function readHeader(repository: OpenRepository, id: string, sizeByt
   const sealed = await readBefore(sizeBytes - 4, (await readBefore(sizeBytes, 4))?.readUInt32LE() ?? 0)
   const header = (sealed && unseal(repository.key, asSealed(sealed))) ?? Buffer.alloc(0)
   const blobs: IndexedPack['blobs'] = []
-  for (let at = 0, offset = 0; at < header.length; ) {
+  for (let at = 0, offset = 0; at < header.length;) {
     // The types 0 and 1 are data and trees; 2 and 3 are the same, compressed.
     const type = header.readUInt8(at)
     const entryBytes = type < 2 ? 37 : 41

@@ -65,7 +65,7 @@ async function openBackup(
     return true
   }
   const withCurrentIndex = async <T>(read: () => Promise<T>): Promise<T> => {
-    for (let isLastAttempt = false; ; ) {
+    for (let isLastAttempt = false; ;) {
       try {
         return await read()
       } catch (error) {

@@ -121,7 +121,7 @@ export function frameDecoder(more: () => Promise<Buffer>, maxPayloadBytes: numbe
   let rest = EMPTY
   const take = async (length: number) => {
     const bytes = Buffer.allocUnsafe(length)
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       if (rest.length === 0) rest = await more()
       const copied = rest.copy(bytes, at)
       rest = rest.subarray(copied)

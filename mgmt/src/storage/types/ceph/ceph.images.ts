@@ -125,7 +125,7 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>, register 
     await register()
   }
   const connect = async (file: DiskFile) => {
-    for (let next: DiskFile | undefined = file; next !== undefined; ) {
+    for (let next: DiskFile | undefined = file; next !== undefined;) {
       await map(nameIn(next.path))
       next = next.format === 'qcow2' ? await baseOf(next.path) : undefined
     }

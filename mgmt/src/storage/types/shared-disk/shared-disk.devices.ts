@@ -86,7 +86,7 @@ export function sharedDevices(group: SharedGroup, hostId: string): SharedDevices
       await group.requireNamed(found)
       await activate(own, { evenIfOpen: isTakeover || isIncoming })
       // Files of other volumes below it are only read.
-      for (let next: DiskFile | undefined = file; next !== undefined; ) {
+      for (let next: DiskFile | undefined = file; next !== undefined;) {
         const name = nameOf(next.path)
         await activate(found.volumes.filter(each => each.name === name && !own.includes(each)))
         next = next.format === 'qcow2' ? await baseOf(next.path) : undefined

@@ -173,7 +173,7 @@ export function devicesToChange(
   const needed = new Set<Found>()
   const admitted = volumes.filter(({ name }) => incoming.includes(partOf(name)?.volumeId ?? ''))
   for (const volume of [...own, ...admitted]) {
-    for (let next: Found | undefined = volume; next !== undefined && !needed.has(next); ) {
+    for (let next: Found | undefined = volume; next !== undefined && !needed.has(next);) {
       needed.add(next)
       next = byName.get(baseIn(next.tags) ?? '')
     }

@@ -39,7 +39,7 @@ export async function pullDisks(context: BackupContext, vm: StoredVm, task: Task
 /** The guest has written to the disks, so this does not give up. Only a user ends it. */
 async function pullAll(context: BackupContext, vm: StoredVm, backup: BackupRef, task: TaskContext): Promise<void> {
   task.log('Copying the disks')
-  for (let reason = ''; ; ) {
+  for (let reason = ''; ;) {
     // The VM may have failed over.
     assertOwn(context.core, context.require(vm.id))
     try {

@@ -45,7 +45,7 @@ export function whyNotReturn(
     return undefined
   }
   // A VM that stays may keep others with it.
-  for (let before = -1; before < reasons.size; ) {
+  for (let before = -1; before < reasons.size;) {
     before = reasons.size
     for (const vm of away) {
       const reason = reasons.get(vm.id) ?? reasonOf(vm)

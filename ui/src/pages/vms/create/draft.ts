@@ -63,16 +63,7 @@ export type VmDraft = {
 
 /** Fields that have a control of their own, which is where their errors are shown. */
 export type DraftField =
-  | 'name'
-  | 'description'
-  | 'isoId'
-  | 'diskImageId'
-  | 'cpus'
-  | 'memory'
-  | 'diskGiB'
-  | 'nics'
-  | 'tags'
-  | 'hostId'
+  'name' | 'description' | 'isoId' | 'diskImageId' | 'cpus' | 'memory' | 'diskGiB' | 'nics' | 'tags' | 'hostId'
 
 export const EMPTY_DRAFT: VmDraft = {
   name: '',
