@@ -24,7 +24,7 @@ import {
   startConsoleWriter,
 } from './menu/index.ts'
 import { poolKind } from './storage/storage.kind.ts'
-import { collectBuffersEarly } from './system/garbage-collection.ts'
+import { collectBuffersEarly, heapTrimmer } from './system/garbage-collection.ts'
 import { runUnit, stopWaitingForJobs } from './system/systemd/systemctl.ts'
 import { notify, readSupervision } from './system/systemd/systemd-notify.ts'
 
@@ -32,6 +32,7 @@ import { notify, readSupervision } from './system/systemd/systemd-notify.ts'
 const START_WAIT_MS = 30_000
 /** Milliseconds after which the process exits although something is still stopping. */
 const STOP_TIMEOUT_MS = 30_000
+const TRIM_MS = 30_000
 
 /** The current content of the console. `phase` is the state of the service only. */
 export function consoleFacts(deps: Deps, phase: () => ConsoleFacts['state']): () => ConsoleFacts {
@@ -191,7 +192,10 @@ async function start(config: Config, { setupCodeFile }: ServeOptions): Promise<(
   state = 'ready'
   await consoleWriter.refresh()
   await supervisor.ready('answering')
-  if (config.mode === 'appliance') collectBuffersEarly()
+  if (config.mode === 'appliance') {
+    collectBuffersEarly()
+    deps.core.workers.add('free-memory', { title: 'Releasing unused memory', everyMs: TRIM_MS, run: heapTrimmer() })
+  }
   announce(deps, log)
   const proving = new AbortController()
   reportHealthy(deps, proving.signal).catch(error => {

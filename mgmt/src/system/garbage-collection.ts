@@ -6,3 +6,14 @@ import { setFlagsFromString } from 'node:v8'
  * makes V8 reject cached code, so it is set after the start.
  */
 export const collectBuffersEarly = (): void => setFlagsFromString('--external-memory-accounted-in-global-limit')
+
+/**
+ * The C library only shrinks its heap from the top, so a burst of buffers stays resident below one that is still in use.
+ * The result releases the free pages in between; Node has no API for that.
+ */
+export function heapTrimmer(): () => void {
+  const { malloc_trim } = process
+    .getBuiltinModule('node:ffi')
+    .dlopen('libc.so.6', { malloc_trim: { arguments: ['uint64'], return: 'int32' } }).functions
+  return () => void malloc_trim(0n)
+}
