@@ -151,17 +151,21 @@ async function busiestDuring(work: () => Promise<unknown>): Promise<number> {
   return Math.max(...[...seconds].filter(([thread]) => !thread.includes('CPU ')).map(([, each]) => each))
 }
 
-/** As much data through one TLS stream of socat. */
-async function sendStream(from: Side, { machine: to }: Side): Promise<void> {
+/** CPU seconds of the busier end, for as much data through one TLS stream of socat, which has one thread. */
+async function costOfStream({ machine: from }: Side, { machine: to }: Side): Promise<number> {
   const tls = (end: string) => `cert=/etc/pki/qemu/${end}-cert.pem,key=/etc/pki/qemu/${end}-key.pem,verify=0`
+  const socat = async (machine: Container, addresses: string) => {
+    const times = await run(machine, `bash -c 'TIMEFORMAT="%U %S"; time socat -u -b262144 ${addresses}' 2>&1`)
+    const [user = Number.NaN, system = Number.NaN] = times.split('\n').at(-1)?.split(' ').map(Number) ?? []
+    return user + system
+  }
   await run(to, 'nft flush ruleset')
-  await Promise.all([
-    run(to, `socat -u -b262144 OPENSSL-LISTEN:4433,${tls('server')} SYSTEM:'cat >/dev/null'`),
-    run(
-      from.machine,
-      `head -c ${DATA_MIB}M /dev/zero | socat -u -b262144 - OPENSSL:${to.address}:4433,${tls('client')},retry=50,interval=0.1`,
-    ),
+  const data = `OPEN:/dev/zero,readbytes=${DATA_MIB * 2 ** 20}`
+  const ends = await Promise.all([
+    socat(to, `OPENSSL-LISTEN:4433,${tls('server')} OPEN:/dev/null`),
+    socat(from, `${data} OPENSSL:${to.address}:4433,${tls('client')},retry=50,interval=0.1`),
   ])
+  return Math.max(...ends)
 }
 
 async function large(create: CreateVm, alpha: Side, bravo: Side): Promise<Measured['large']> {
@@ -198,7 +202,7 @@ async function large(create: CreateVm, alpha: Side, bravo: Side): Promise<Measur
     return Date.now() - began
   })
   await run(alpha.machine, `virsh destroy ${vm.id}`)
-  const stream = await busiestDuring(() => sendStream(alpha, bravo))
+  const stream = await costOfStream(alpha, bravo)
   return { dataMiB: DATA_MIB, ours, bare, busiest, stream }
 }
 
