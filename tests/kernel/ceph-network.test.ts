@@ -6,7 +6,7 @@ import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { CephCluster } from '../../mgmt/src/storage/types/ceph/cluster.schema.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from '../system/context.ts'
-import { ISOLATE, RECONNECT } from '../system/guard.ts'
+import { ISOLATE } from '../system/guard.ts'
 import { HOST_NETWORKS, hostNetworksOf } from '../system/host-network-changes.ts'
 import { processOf } from '../system/protected-vms.ts'
 import { BRAVO, BUSY_MS, CHARLIE, DATA_SERIAL } from '../system/three-hosts.ts'
@@ -14,6 +14,7 @@ import { guestInSharedPool, patiently } from './lab/encrypted-pool.ts'
 import { cephExtension, onKernelHosts } from './lab/suite.ts'
 
 const NAMES = [HOST_NAME, BRAVO.name, CHARLIE.name]
+const RECONNECT_IF_CUT = 'nft destroy table inet isolated'
 const networkOf = (names: readonly string[]) => ({
   uplinks: [{ name: 'fast', hosts: names.map(hostId => ({ hostId, interfaces: ['vec1'] })) }],
   networks: [
@@ -94,7 +95,16 @@ onKernelHosts('encrypted Ceph on two hosts with a witness', options, hosts => {
     await site.guest().expectData(winner.context)
     await site.guest().mark(winner.context)
     console.log(`It has written on ${winner.name} after ${Math.round((performance.now() - cutAt) / 1000)} s.`)
-    await site.on(BRAVO.name).run(RECONNECT)
+    // Without quorum and storage, the guard resets bravo, which removes the table.
+    await until(
+      'bravo is connected',
+      () =>
+        site
+          .on(BRAVO.name)
+          .run(RECONNECT_IF_CUT)
+          .then(() => true),
+      patiently,
+    )
     await hosts.allOnline()
     await untilWhole()
     if (winner.name !== BRAVO.name) await site.moveToBravo()
