@@ -4939,7 +4939,7 @@ export type Pool = {
     alert: 'none' | 'warning' | 'critical'
     /** while it cannot use the new space of an enlarged disk */
     growthProblem?: string | undefined
-    /** while the header of its encrypted shared disk cannot be copied to the host */
+    /** while the header of an encrypted disk is damaged, or that of a shared disk cannot be copied to the host */
     headerProblem?: string | undefined
     /** the content types that it can store */
     content: Array<'volumes' | 'images'>

@@ -6,6 +6,7 @@ import { HOST_NAME } from '../system/context.ts'
 import { iscsiDisks } from '../system/iscsi-disks.ts'
 import { pathOfMachine } from '../system/machine.ts'
 import { poolRequests } from '../system/pool-requests.ts'
+import { processOf } from '../system/protected-vms.ts'
 import { BRAVO } from '../system/three-hosts.ts'
 import { guestInSharedPool, patiently } from './lab/encrypted-pool.ts'
 import { onKernelHosts } from './lab/suite.ts'
@@ -39,14 +40,22 @@ onKernelHosts('an encrypted shared disk', { name: 'encrypted-san', others: [BRAV
     )
   })
 
-  it('gets a damaged header back from the copy on a host, as the manual says', async () => {
+  it('keeps its guest when the header is damaged, and gets that back from a copy, as the manual says', async () => {
     const sh = (command: string) => site.on(HOST_NAME).run(command)
+    const qemu = () => processOf(hosts.first, site.guest().vm)
+    const before = await qemu()
     await sh(`dd if=/dev/zero of=${device()} bs=1M count=4 oflag=direct`)
     await sh(`! cryptsetup isLuks ${device()}`)
+    await sh(`udevadm trigger --settle ${device()}`)
+    await requests().until('vault', 'reports its header', ({ headerProblem }) => headerProblem?.includes('damaged'))
+    expect((await site.pool()).state.hosts?.map(({ status }) => status)).toEqual(['online', 'online'])
+    await site.guest().mark(site.on(HOST_NAME))
     const copy = `/var/lib/limiquantix/pool-headers/${(await site.pool()).id}`
     await sh(`cryptsetup --batch-mode luksHeaderRestore --header-backup-file ${copy} ${device()}`)
     await sh(`udevadm trigger --settle ${device()}`)
     expect((await requests().act('vault', 'unlock', { passphrase: NEW_PASSPHRASE })).status).toBe(200)
+    await requests().until('vault', 'has its header', ({ headerProblem }) => headerProblem === undefined)
+    expect(await qemu()).toBe(before)
   })
 
   site.returns()

@@ -62,7 +62,10 @@ export const Pool = z.strictObject({
     headerProblem: z
       .string()
       .optional()
-      .meta({ description: 'while the header of its encrypted shared disk cannot be copied to the host' }),
+      .meta({
+        description:
+          'while the header of an encrypted disk is damaged, or that of a shared disk cannot be copied to the host',
+      }),
     content: z.array(z.enum(['volumes', 'images'])).meta({ description: 'the content types that it can store' }),
     default: z.boolean().meta({ description: 'used by default' }),
     taskId: Id.nullable().optional(),

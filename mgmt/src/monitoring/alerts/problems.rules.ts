@@ -289,7 +289,7 @@ export function spaceProblems({ id, name, state }: Pool): Problem[] {
 export function poolUpkeepProblems(host: Named, { id, name, state }: Pool): Problem[] {
   const failures = [
     { what: 'growth', title: 'cannot expand', message: state.growthProblem },
-    { what: 'header', title: 'cannot back up the header of', message: state.headerProblem },
+    { what: 'header', title: 'has a problem with the header of', message: state.headerProblem },
   ]
   return failures.flatMap(({ what, title, message }): Problem | [] =>
     message === undefined

@@ -82,6 +82,14 @@ test('a disk that is disconnected is noticed', async () => {
   await expect(disks.requireConnected()).rejects.toThrow('A disk of this pool is missing')
 })
 
+test('a damaged header is reported, and its disk stays in use', async () => {
+  const disks = afterBoot(() => ({ hasHeader: async () => false }))
+  await disks.unlock(OLD)
+  await disks.connect()
+  await disks.requireConnected()
+  expect(await disks.headerProblem()).toContain('is damaged')
+})
+
 test('no disk is encrypted when one of the chosen ones is not blank', async () => {
   const chosen = [...IDS.slice(2), 'ata-Simulated_HDD_PHOTOS']
   await expect(afterBoot().add(chosen, OLD, signal)).rejects.toThrow('is not blank')
@@ -92,7 +100,7 @@ test('a key that cannot be tested is not taken for a wrong one, so the missing c
   await afterBoot().unlockAutomatically(OLD, true)
   const disks = afterBoot(() => ({ slotOf: () => Promise.reject(new Error('Cannot allocate memory')) }), true)
   await disks.connect()
-  expect(disks.headerProblem()).toContain('Cannot allocate memory')
+  expect(await disks.headerProblem()).toContain('Cannot allocate memory')
 })
 
 test('a header that cannot be copied is reported until a later attempt succeeds, and the disks are usable', async () => {
@@ -104,10 +112,10 @@ test('a header that cannot be copied is reported until a later attempt succeeds,
   const disks = afterBoot(() => ({ saveHeader }), true)
   await disks.connect()
   expect(await disks.devices()).toHaveLength(2)
-  expect(disks.headerProblem()).toContain('No space left')
+  expect(await disks.headerProblem()).toContain('No space left')
   isFull = false
   vi.setSystemTime(Date.now() + 60_000)
   onTestFinished(() => void vi.useRealTimers())
   await disks.grow()
-  expect(disks.headerProblem()).toBeUndefined()
+  expect(await disks.headerProblem()).toBeUndefined()
 })

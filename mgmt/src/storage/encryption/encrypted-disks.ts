@@ -26,6 +26,8 @@ export interface PoolKeys {
 const SAVE_RETRY_MS = 60_000
 
 const missing = () => new ApiError('unavailable', 'A disk of this pool is missing. Reconnect it.')
+const damagedHeader = (isShared: boolean) =>
+  `The encryption header of a disk is damaged. Its VMs keep running, but it cannot be unlocked again. ${isShared ? 'Restore the header from the copy on a host, as the manual says' : 'Migrate their disks to another pool'} before a host reboots.`
 /** Unicode normalisation: keyboards produce an accented letter as one character or as two. */
 const typed = (passphrase: string) => passphrase.normalize('NFC')
 
@@ -154,7 +156,7 @@ export function encryptedDisks(
           if (!disk.isUnlocked && !(await driver.unlock(disk, typed(passphrase)))) throw wrongPassphrase()
           devices.push(driver.deviceOf(disk))
         }
-        connected = await all()
+        connected = (await all()).filter(({ isUnlocked }) => isUnlocked)
         return devices
       }),
 
@@ -171,10 +173,12 @@ export function encryptedDisks(
       if (isShared) await saveHeaders(disks)
     },
 
-    /** Why this host has no current copy of the header of a shared disk; undefined when it has one. */
-    headerProblem: () =>
-      failedSave &&
-      `This host cannot keep a copy of the disk's header, and tries again every minute: ${failedSave.reason}`,
+    /** Says so when a header is damaged, or when this host has no current copy of that of a shared disk. */
+    async headerProblem(): Promise<string | undefined> {
+      for (const disk of connected) if (!(await driver.hasHeader(disk))) return damagedHeader(isShared)
+      const reason = failedSave?.reason
+      return reason && `This host cannot keep a copy of the disk's header, and tries again every minute: ${reason}`
+    },
 
     /**
      * Throws `unavailable` for a disk that was disconnected: its mapped device remains, so the pool would not notice.
@@ -185,7 +189,7 @@ export function encryptedDisks(
 
     async grow(): Promise<void> {
       if (failedSave !== undefined && Date.now() - failedSave.at >= SAVE_RETRY_MS) await saveHeaders(connected)
-      for (const disk of connected) await driver.grow(disk)
+      for (const disk of connected) if (await driver.hasHeader(disk)) await driver.grow(disk)
     },
 
     lock,

@@ -7,6 +7,7 @@ import * as luks from '../../system/disks/luks.change.ts'
 import { readLuks } from '../../system/disks/luks.ts'
 import { probeAgain } from '../../system/disks/probe-again.ts'
 import { isReachable } from '../../system/disks/reachable.ts'
+import { hasItsDisks } from '../../system/disks/stack.sysfs.ts'
 import { waitForUdev } from '../../system/disks/udevadm.ts'
 import { wipe } from '../../system/disks/wipefs.ts'
 import { isSame, linkTarget, makeDirectory, move, remove, unfinished } from '../../system/files/files.ts'
@@ -52,7 +53,8 @@ export function createLinuxEncryption(headers: string): EncryptionDriver {
       if (await exists(deviceOf(disk))) await (when === 'now' ? luks.lock : luks.lockLater)(nameOf(disk))
     },
 
-    isConnected: disk => exists(linkOf(disk)),
+    isConnected: disk => hasItsDisks(deviceOf(disk)),
+    hasHeader: disk => exists(linkOf(disk)),
 
     grow: disk =>
       whenResized(linkOf(disk), async sizeBytes => {

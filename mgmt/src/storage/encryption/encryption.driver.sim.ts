@@ -59,6 +59,7 @@ export function createSimEncryption(disks: SimulatedDisks, file: string): Encryp
     isStale: async () => false,
     lock: async ({ uuid }) => void unlocked.delete(uuid),
     isConnected: async disk => isThere(disk),
+    hasHeader: async disk => isThere(disk),
     // Simulated disks never change their size.
     grow: async () => {},
     rereadSanDisks: async () => {},

@@ -21,8 +21,10 @@ export interface EncryptionDriver {
   isStale(disk: LuksDisk): Promise<boolean>
   /** Does nothing when it is locked. Fails while it is in use, unless it may be locked `later`. */
   lock(disk: LuksDisk, when: 'now' | 'later'): Promise<void>
-  /** Called every few seconds. */
+  /** Whether its unlocked device still has the disk, whatever has happened to the header. Called every few seconds. */
   isConnected(disk: LuksDisk): Promise<boolean>
+  /** Whether its header was intact when the host last read it. Called every few seconds. */
+  hasHeader(disk: LuksDisk): Promise<boolean>
   /** Uses the new space of a disk that was enlarged. Called every few seconds. */
   grow(disk: LuksDisk): Promise<void>
   slots(disk: LuksDisk): Promise<number[]>

@@ -113,7 +113,7 @@ export function withEncryption<Source extends OnDisks>(
       if (!source.encrypted) return await type.space(pool, source)
       const disks = disksOf(pool, source)
       await disks.requireConnected()
-      const headerProblem = disks.headerProblem()
+      const headerProblem = await disks.headerProblem()
       return { ...(await type.space(pool, source)), ...(headerProblem && { headerProblem }) }
     },
 

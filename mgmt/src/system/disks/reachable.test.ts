@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path'
 import { expect, it } from 'vitest'
 import { isReachable } from './reachable.ts'
 import { workingPaths } from './scsi.ts'
+import { hasItsDisks } from './stack.sysfs.ts'
 
 it('a disk is reachable while one path to it works, and one without a state or with another name is', async () => {
   const root = await mkdtemp(join(tmpdir(), 'lqx-blocks-'))
@@ -67,4 +68,16 @@ it('dead paths are seen below any stack of devices', async () => {
   expect(await reachableWith('sdc', 'sdd')).toHaveLength(5)
   expect(await workingPaths(join(root, 'encrypted'), root)).toEqual(['sdc'])
   expect(await workingPaths(join(root, 'partition'), root)).toEqual([])
+})
+
+it('a mapped device has its disk until that is disconnected', async () => {
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'lqx-blocks-'))
+  const at = (path: string) => join(directory.path, path)
+  for (const path of ['dm-3/slaves', 'sdb']) await mkdir(at(path), { recursive: true })
+  await symlink(at('sdb'), at('dm-3/slaves/sdb'))
+  await symlink(at('dm-3'), at('unlocked'))
+  const has = (name: string) => hasItsDisks(at(name), directory.path)
+  expect([await has('unlocked'), await has('locked')]).toEqual([true, false])
+  await rm(at('sdb'), { recursive: true })
+  expect(await has('unlocked')).toBe(false)
 })

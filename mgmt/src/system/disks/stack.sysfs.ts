@@ -1,5 +1,6 @@
 import { readdir, readFile, realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import { unlessMissing } from '../files/files.ts'
 
 export const BLOCKS = '/sys/class/block'
 
@@ -35,3 +36,12 @@ export async function readStack(name: string, blocks = BLOCKS): Promise<Stack> {
 
 /** All devices of a stack, from the top. */
 export const devicesOf = (stack: Stack): Stack[] => [stack, ...stack.below.flatMap(devicesOf)]
+
+/** Whether a mapped device exists, and so do the devices below it. A disconnected disk leaves a dead link in sysfs. */
+export async function hasItsDisks(device: string, blocks = BLOCKS): Promise<boolean> {
+  const disks = async () => {
+    const below = join(blocks, basename(await realpath(device)), 'slaves')
+    return await Promise.all((await readdir(below)).map(name => realpath(join(below, name))))
+  }
+  return ((await unlessMissing(disks())) ?? []).length > 0
+}
