@@ -30,9 +30,8 @@ beforeEach(() => {
 })
 
 it('a host disconnects the images of volumes that moved to another one, and keeps the bases of its own', async () => {
-  const release = createReleases(async id => id === OWN)
+  const { release } = createReleases(async id => id === OWN)
   await release([at])
-  // A VM may be about to arrive with them.
   expect(host.connected).toHaveLength(4)
   await release([at])
   expect(host.connected).toEqual([clone, `${BASE}.1.raw`, `${MOVED}.1.raw-part1`])
@@ -40,7 +39,17 @@ it('a host disconnects the images of volumes that moved to another one, and keep
 
 it('an image that a VM uses stays', async () => {
   host.inUse = `${MOVED}.1.raw`
-  const release = createReleases(async id => id === OWN)
+  const { release } = createReleases(async id => id === OWN)
   for (let call = 0; call < 3; call++) await release([at])
   expect(host.connected).toHaveLength(4)
+})
+
+it('the images of an incoming VM stay for as long as its migration lasts, with their bases', async () => {
+  const [{ admit, release }, migration] = [createReleases(async () => false), new AbortController()]
+  admit(OWN ?? '', migration.signal)
+  for (let call = 0; call < 3; call++) await release([at])
+  expect(host.connected).toEqual([clone, `${BASE}.1.raw`, `${MOVED}.1.raw-part1`])
+  migration.abort()
+  for (let call = 0; call < 2; call++) await release([at])
+  expect(host.connected).toEqual([`${MOVED}.1.raw-part1`])
 })

@@ -1,6 +1,7 @@
 import { readHeads } from '../../../system/ceph/heads.ts'
 import * as rbd from '../../../system/ceph/rbd.ts'
 import { backingOf } from '../../driver/volume.files.ts'
+import { createAdmissions } from '../admissions.ts'
 import { partOf } from '../lvm-thin/lvm-thin.rules.ts'
 
 /**
@@ -8,17 +9,16 @@ import { partOf } from '../lvm-thin/lvm-thin.rules.ts'
  * tells whether a volume belongs to this host.
  */
 export function createReleases(isOwn: (volumeId: string) => Promise<boolean>) {
-  /**
-   * Images that were unused at the last check, by device. They get one more round, because an incoming VM may need
-   * them.
-   */
+  const { admit, incoming } = createAdmissions()
+  const isNeeded = async (volumeId: string) => incoming().includes(volumeId) || (await isOwn(volumeId))
+  /** Images that were unused at the last check, by device. They get one more round, because a record may be late. */
   let before = new Set<string>()
 
-  /** Mapped images that are not in the backing chain of any volume of this host. */
+  /** Mapped images that are not in the backing chain of any volume that this host has or expects. */
   const uselessIn = async (at: rbd.RbdPool): Promise<string[]> => {
     // The others are partitions on them.
     const connected = (await rbd.connectedImages(at.pool)).filter(name => partOf(name) !== undefined)
-    const owned = await Promise.all(connected.map(async name => await isOwn(partOf(name)?.volumeId ?? '')))
+    const owned = await Promise.all(connected.map(async name => await isNeeded(partOf(name)?.volumeId ?? '')))
     if (!owned.includes(false)) return []
     const heads = await readHeads(at, connected)
     const bases = await Promise.all(
@@ -41,16 +41,18 @@ export function createReleases(isOwn: (volumeId: string) => Promise<boolean>) {
     return connected.filter(name => !needed.has(name))
   }
 
-  return async (pools: readonly rbd.RbdPool[]): Promise<void> => {
+  const release = async (pools: readonly rbd.RbdPool[]): Promise<void> => {
     const now = new Set<string>()
     for (const at of pools) {
       for (const name of await uselessIn(at)) {
         const device = rbd.devicePath(at.pool, name)
         now.add(device)
-        // An image that a VM uses stays mapped.
-        if (before.has(device)) await rbd.disconnectImage(at, name).catch(() => {})
+        // An image that a VM uses stays mapped, and so does one whose migration has begun since.
+        if (before.has(device) && !incoming().includes(partOf(name)?.volumeId ?? ''))
+          await rbd.disconnectImage(at, name).catch(() => {})
       }
     }
     before = now
   }
+  return { admit, release }
 }

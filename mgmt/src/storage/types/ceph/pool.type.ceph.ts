@@ -63,7 +63,7 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
   const volumes = readKind(store, volumeKind)
   const isKnownVolume = volumes.has
   const claims = cephClaims({ hostId, hostIds: () => peers.hostIds(), isKnownVolume })
-  const releaseOthers = createReleases(async id => (await volumes.header(id))?.hostId === hostId)
+  const { admit, release: releaseOthers } = createReleases(async id => (await volumes.header(id))?.hostId === hostId)
   const claimed = new Set<string>()
   const clients = cephClients(keys)
   const seen = spaceCache()
@@ -383,7 +383,7 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
         () => space(pool, source),
         async () => await register?.(pool.id),
       )
-      return { ...createDevicePool(images, writePastCache), freesLate: true, claims: cephHolders(at) }
+      return { ...createDevicePool({ ...images, admit }, writePastCache), freesLate: true, claims: cephHolders(at) }
     },
   }
 }

@@ -4,6 +4,7 @@ import { mappedVolumes, unmapVolume } from '../../../system/disks/dmsetup.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
 import { baseOf } from '../../driver/volume.files.ts'
 import type { DiskFile } from '../../storage.driver.ts'
+import { createAdmissions } from '../admissions.ts'
 import { partOf } from '../lvm-thin/lvm-thin.rules.ts'
 import { followDiskSizes, type SharedGroup } from './shared-disk.group.ts'
 import { devicesToChange, ownerIn, ownerTag, ownerTagsIn } from './shared-disk.rules.ts'
@@ -31,8 +32,7 @@ export interface SharedDevices {
 
 export function sharedDevices(group: SharedGroup, hostId: string): SharedDevices {
   const inTurn = inTurns()
-  const admissions = new Set<{ volumeId: string }>()
-  const incoming = () => [...admissions].map(({ volumeId }) => volumeId)
+  const { admit, incoming } = createAdmissions()
   const isTagged = ({ tags }: lvm.LogicalVolume) => ownerIn(tags) === hostId
 
   // Without a record, it was found in the pool, and no other host knows it.
@@ -108,12 +108,7 @@ export function sharedDevices(group: SharedGroup, hostId: string): SharedDevices
     refuseOthers,
     inTurn,
 
-    admit(volumeId, signal) {
-      signal.throwIfAborted()
-      const admission = { volumeId }
-      admissions.add(admission)
-      signal.addEventListener('abort', () => admissions.delete(admission), { once: true })
-    },
+    admit,
 
     async reconcile() {
       const cached = await group.read()
