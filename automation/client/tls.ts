@@ -3,6 +3,7 @@ import { Agent, type RequestOptions } from 'node:https'
 import { isIP } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect, type TLSSocket } from 'node:tls'
+import { forFirstRequest } from '../../mgmt/src/system/network/first-request.ts'
 import { failure } from './errors.ts'
 import type { Settings } from './settings.ts'
 
@@ -79,7 +80,7 @@ export class VerifyingAgent extends Agent {
 
   override createConnection(options: RequestOptions, done?: (error: Error | null, socket: Duplex) => void): undefined {
     this.open(options.host ?? '', Number(options.port)).then(
-      socket => done?.(null, socket),
+      socket => done?.(null, forFirstRequest(socket)),
       error => done?.(error, undefined as never),
     )
   }

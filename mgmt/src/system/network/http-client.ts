@@ -13,6 +13,7 @@ import { connect } from 'node:tls'
 import { urlToHttpOptions } from 'node:url'
 import { readUpTo } from '../../core/lib/read-up-to.ts'
 import { explainConnection } from './connection-error.ts'
+import { forFirstRequest } from './first-request.ts'
 
 export interface HttpProxy {
   url: URL
@@ -130,7 +131,7 @@ export async function httpRequest(url: URL, request: HttpRequest): Promise<Incom
     if (via !== undefined) return await responseTo(requestHttps(url, { ...named, ...via }), request)
     const socket = await tunnel(url, proxy, signal)
     const secure = connect({ socket, host: hostOf(url), servername: serverNameOf(url), ...trust })
-    return await responseTo(requestHttps(url, { ...named, createConnection: () => secure }), request)
+    return await responseTo(requestHttps(url, { ...named, createConnection: () => forFirstRequest(secure) }), request)
   }
   const sent = toProxy(proxy, { ...named, path: url.origin + path, auth: urlToHttpOptions(url).auth })
   const response = await responseTo(sent, request).catch(error => Promise.reject(unreachable(proxy, error)))

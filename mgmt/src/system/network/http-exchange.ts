@@ -2,6 +2,7 @@ import { globalAgent as plainAgent } from 'node:http'
 import { Agent, globalAgent, type RequestOptions } from 'node:https'
 import type { Duplex } from 'node:stream'
 import { type ConnectionOptions, connect, createSecureContext, type SecureContext } from 'node:tls'
+import { forFirstRequest } from './first-request.ts'
 import {
   type HttpProxy,
   type HttpRequest,
@@ -33,7 +34,8 @@ class ProxyAgent extends Agent {
     const timer = setTimeout(() => late.abort(), CONNECT_MS)
     const { host, servername } = options as ConnectionOptions
     tunnel(this.#origin, this.#proxy, late.signal)
-      .then(socket => done?.(null, connect({ socket, host, servername, secureContext: this.#secureContext })))
+      .then(socket => connect({ socket, host, servername, secureContext: this.#secureContext }))
+      .then(secure => done?.(null, forFirstRequest(secure)))
       .catch(error => done?.(error, undefined as never))
       .finally(() => clearTimeout(timer))
   }

@@ -1,5 +1,6 @@
 import { isIPv6 } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
+import { forFirstRequest } from './first-request.ts'
 import { httpRequest, readResponse } from './http-client.ts'
 
 const CONNECT_MS = 10_000
@@ -35,7 +36,7 @@ export const connectUnverified = (host: string, port: number, signal: AbortSigna
     signal.addEventListener('abort', stop, { once: true })
     socket.once('secureConnect', () => {
       signal.removeEventListener('abort', stop)
-      resolve(socket)
+      resolve(forFirstRequest(socket))
     })
     socket.once('error', reject)
   })
