@@ -59,13 +59,10 @@ export const Pool = z.strictObject({
       description: 'severity of `problem`: `warning` from 80 % used, `critical` when VMs may pause or have lost access',
     }),
     growthProblem: z.string().optional().meta({ description: 'while it cannot use the new space of an enlarged disk' }),
-    headerProblem: z
-      .string()
-      .optional()
-      .meta({
-        description:
-          'while the header of an encrypted disk is damaged, or that of a shared disk cannot be copied to the host',
-      }),
+    headerProblem: z.string().optional().meta({
+      description:
+        'while the header of an encrypted disk is damaged, or that of a shared disk cannot be copied to the host',
+    }),
     content: z.array(z.enum(['volumes', 'images'])).meta({ description: 'the content types that it can store' }),
     default: z.boolean().meta({ description: 'used by default' }),
     taskId: Id.nullable().optional(),
