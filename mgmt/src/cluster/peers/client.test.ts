@@ -51,6 +51,6 @@ it('finds a member again whose idle connections lead nowhere, as after it got an
   for (const socket of open) dead.add(socket)
   expect(dead.size).toBe(3)
 
-  client.contacts.lost('bravo')
+  client.contacts.lost('bravo', client.contacts.of('bravo'))
   await expect.poll(() => client.contacts.of('bravo').responds).toBe(true)
 })

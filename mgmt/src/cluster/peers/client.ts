@@ -165,7 +165,7 @@ export function createPeerClient(options: {
 
   const attempt = (hostId: string, wanted: PeerRequest): Promise<IncomingMessage> =>
     new Promise((resolve, reject) => {
-      const request = open(hostId, wanted)
+      const [request, before] = [open(hostId, wanted), contacts.of(hostId)]
       let isConnected = false
       request.once('socket', socket => {
         isConnected = !socket.connecting
@@ -184,7 +184,7 @@ export function createPeerClient(options: {
       request.on('error', error => {
         if (wanted.signal?.aborted) return reject(error)
         if (wanted.paths?.length) return reject(unreachableOver(wanted.paths, nameOf(hostId), error))
-        if (!isConnected) contacts.lost(hostId)
+        if (!isConnected) contacts.lost(hostId, before)
         reject(silentHost(nameOf(hostId), contacts.of(hostId).since, error))
       })
       const { body } = wanted

@@ -15,8 +15,11 @@ export interface Contact {
 export interface Contacts {
   of(hostId: string): Contact
   heard(hostId: string): void
-  /** From now on the host is contacted in the background, and requests to it fail without waiting. */
-  lost(hostId: string): void
+  /**
+   * From now on the host is contacted in the background, and requests to it fail without waiting. `before` is its
+   * contact when the failed attempt began: an attempt from before an outage can time out after the host is back.
+   */
+  lost(hostId: string, before: Contact): void
   /** Contacts an unavailable host now instead of waiting for the next attempt. */
   retry(hostId: string): Promise<void>
   onChange(listener: (hostId: string, contact: Contact) => void): () => void
@@ -32,6 +35,7 @@ export function createContacts(
 ): Contacts {
   const contacts = new Map<string, Contact>()
   const listeners = new Set<(hostId: string, contact: Contact) => void>()
+  const of = (hostId: string) => contacts.get(hostId) ?? UNKNOWN
   const note = (hostId: string, responds: boolean) => {
     const contact = { responds, since: new Date().toISOString() }
     contacts.set(hostId, contact)
@@ -44,12 +48,12 @@ export function createContacts(
     }
   }
   return {
-    of: hostId => contacts.get(hostId) ?? UNKNOWN,
+    of,
     heard(hostId) {
       if (contacts.get(hostId)?.responds !== true) note(hostId, true)
     },
-    lost(hostId) {
-      if (contacts.get(hostId)?.responds === false) return
+    lost(hostId, before) {
+      if (of(hostId) !== before || !before.responds) return
       note(hostId, false)
       untilHeard(hostId).catch(() => {})
     },

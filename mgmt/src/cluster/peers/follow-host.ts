@@ -198,9 +198,10 @@ export function followHost(
       connected()
       const heard = () => {
         cancel()
+        const before = peers.contacts.of(hostId)
         const timer = setTimeout(() => {
           cancel = responseTimeout(CONFIRM_MS, () => {
-            peers.contacts.lost(hostId)
+            peers.contacts.lost(hostId, before)
             silence.abort()
           })
         }, SILENCE_MS - CONFIRM_MS).unref()

@@ -3,6 +3,7 @@ import { afterEach, expect, it, vi } from 'vitest'
 import { testWorkers } from '../../testing/core.ts'
 import type { Members } from '../membership/members.ts'
 import type { PeerClient } from './client.ts'
+import { createContacts } from './contacts.ts'
 import { watchMembers } from './heartbeat.ts'
 
 afterEach(() => vi.useRealTimers())
@@ -32,4 +33,27 @@ it('detects a member that accepts connections and does not respond, also without
   asked?.splice(0)
   await vi.advanceTimersByTimeAsync(60_000)
   expect(asked).toEqual([])
+})
+
+it('keeps a member that is back before a request from the time of its outage has timed out', async () => {
+  vi.useFakeTimers()
+  const workers = testWorkers()
+  const contacts = createContacts(async () => {}, workers.signal)
+  const request = (_: string, { signal }: { signal?: AbortSignal }) =>
+    new Promise((_resolve, reject) => signal?.addEventListener('abort', () => reject(new Error('late'))))
+  watchMembers({
+    members: { all: () => [{ id: 'bravo' }] } as unknown as Members,
+    client: { request, contacts } as unknown as PeerClient,
+    isOther: () => true,
+    workers,
+  })
+  await vi.advanceTimersByTimeAsync(13_000)
+  contacts.lost('bravo', contacts.of('bravo'))
+  contacts.heard('bravo')
+  await vi.advanceTimersByTimeAsync(10_000)
+  expect(contacts.of('bravo').responds).toBe(true)
+  // The next request began after its return.
+  await vi.advanceTimersByTimeAsync(10_000)
+  expect(contacts.of('bravo').responds).toBe(false)
+  await workers.close()
 })

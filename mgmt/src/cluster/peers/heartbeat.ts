@@ -25,12 +25,12 @@ export function watchMembers(options: {
 }): Heartbeat {
   const { members, isOther, client, workers } = options
   const ask = async (hostId: string, freshConnection = false) => {
-    const late = new AbortController()
+    const [late, before] = [new AbortController(), client.contacts.of(hostId)]
     const cancel = responseTimeout(RESPONSE_MS, () => late.abort())
     try {
       ;(await client.request(hostId, { path: PING, freshConnection, signal: late.signal })).resume()
     } catch {
-      if (late.signal.aborted) client.contacts.lost(hostId)
+      if (late.signal.aborted) client.contacts.lost(hostId, before)
     } finally {
       cancel()
     }

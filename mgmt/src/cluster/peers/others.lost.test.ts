@@ -20,6 +20,6 @@ it('stops waiting for the data of a host as soon as it is lost', { timeout: 20_0
   } as unknown as Parameters<typeof followOthers>[0])
 
   const listing = others.list(vmKind.name, 3_600_000)
-  contacts.lost('bravo')
+  contacts.lost('bravo', contacts.of('bravo'))
   expect(await listing).toEqual([{ id: 'from-its-record' }])
 })
