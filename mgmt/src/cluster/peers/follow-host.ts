@@ -7,11 +7,11 @@ import { ApiEvent } from '../../core/events/event.schema.ts'
 import { allCollections, collectionNamed } from '../../core/kinds/registry.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
+import { responseTimeout } from '../../core/lib/response-timeout.ts'
 import { retry } from '../../core/lib/retry.ts'
 import { taskCollection } from '../../core/tasks/task.kind.ts'
 import type { Workers } from '../../core/workers/workers.ts'
 import type { PeerClient } from './client.ts'
-import { responseTimeout } from './response-timeout.ts'
 
 /** Lists that are kept in memory. */
 const followedLists = () => allCollections().flatMap(({ name, isFollowed }) => (isFollowed ? name : []))

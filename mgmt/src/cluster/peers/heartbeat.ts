@@ -1,7 +1,7 @@
+import { responseTimeout } from '../../core/lib/response-timeout.ts'
 import type { Workers } from '../../core/workers/workers.ts'
 import type { Members } from '../membership/members.ts'
 import type { PeerClient } from './client.ts'
-import { responseTimeout } from './response-timeout.ts'
 
 /** A request that takes little time. */
 export const PING = '/api/v1/'

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
+import { responseTimeout } from '../../core/lib/response-timeout.ts'
 import { Availability, ConnectingError, failingFast } from '../driver/pool.availability.ts'
 import type { PoolDriver, Space, VolumeDriver } from '../storage.driver.ts'
 import type { PoolAccess } from '../storage.port.ts'
@@ -40,7 +41,7 @@ const asProblem = (error: unknown): ApiError =>
     : new ApiError('unavailable', 'The pool is not responding. Check the host log.', { cause: error })
 
 export function connectPool(
-  { log, workers: parent }: Pick<Core, 'log' | 'workers'>,
+  { log, events, workers: parent }: Pick<Core, 'log' | 'events' | 'workers'>,
   pool: PoolRef,
   type: PoolType<PoolSource>,
   first: PoolSource,
@@ -67,9 +68,13 @@ export function connectPool(
   })
 
   const ask = async () => {
-    const deadlineMs = presence.problem === undefined ? RESPONSE_MS : ATTACH_MS
-    const space = await withDeadline(type.space(pool, source), deadlineMs, `pool ${pool.name} took too long to respond`)
+    const space = await type.space(pool, source)
     latest = workers.states()[0]?.status === 'failing' ? { ...space, growthFailed: true } : space
+  }
+  const isInTime = (asked: Promise<void>) => {
+    const { promise: late, resolve } = Promise.withResolvers<boolean>()
+    const cancel = responseTimeout(presence.problem === undefined ? RESPONSE_MS : ATTACH_MS, () => resolve(false))
+    return Promise.race([asked.then(() => true), late]).finally(cancel)
   }
   const note = (problem: ApiError | undefined): boolean => {
     const isOther = presence.note(problem)
@@ -77,13 +82,29 @@ export function connectPool(
     else if (isOther) log.info({ pool: pool.name }, 'a pool is online')
     return isOther
   }
+  /**
+   * A pool that responds late is slow, not lost, and so is one on an overloaded host. Connecting it again would take
+   * longer still, and high availability would stop its guests in the meantime.
+   */
+  const noteSilence = (asked: Promise<void>): boolean => {
+    const isChange = note(asProblem(new Error(`pool ${pool.name} took too long to respond`)))
+    const silence = presence.problem
+    const noteResponse = () => {
+      if (presence.problem === silence && note(undefined)) events.resource('pools', pool.id, 'updated')
+    }
+    // The next check reports an error.
+    asked.then(noteResponse, () => {})
+    return isChange
+  }
   const conditionOf = ({ growthFailed, headerProblem, mirrors }: Space) => [growthFailed, headerProblem, mirrors]
   const checkOnce = async (): Promise<boolean> => {
     try {
       if (presence.problem !== undefined) await type.attach(pool, source, { signal: AbortSignal.timeout(ATTACH_MS) })
       const before = conditionOf(latest)
-      await ask()
+      const asked = ask()
+      const hasResponded = await isInTime(asked)
       if (isClosed) return false
+      if (!hasResponded) return noteSilence(asked)
       growth.wake()
       return note(undefined) || !isDeepStrictEqual(conditionOf(latest), before)
     } catch (error) {
