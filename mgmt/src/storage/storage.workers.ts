@@ -94,6 +94,14 @@ export function storageWorkers(context: StorageContext, parts: Parts) {
         mayHang: true,
         run: () => parts.poolTypes.ceph?.reconcile?.(),
       })
+      workers.add('ceph-peering', {
+        title: 'Reconnecting Ceph disks that wait for each other',
+        everyMs: UPKEEP_MS,
+        retryMs: UPKEEP_MS,
+        mayHang: true,
+        when: () => pools.ids().length > 1,
+        run: () => parts.poolTypes.ceph?.restartPeering?.(),
+      })
       workers.add('ceph-sides', {
         title: 'Watching both sides of Ceph pools with a witness',
         everyMs: UPKEEP_MS,

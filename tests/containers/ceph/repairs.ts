@@ -36,6 +36,22 @@ export function repairsStage(site: CephSite, { allFailures }: { allFailures: boo
     expect(await ceph('pg ls')).not.toContain('inconsistent')
   })
 
+  it('reconnect a disk whose placement groups are stuck in peering', LONG, async () => {
+    const { pgid } = await site.ceph<{ pgid: string }>(hosts.first, `osd map ${poolOf(site.poolId)} filled-2`)
+    // For less time than heartbeats may be missing, so that all OSDs stay up.
+    const dropMessages = (isOn: boolean) => `tell osd.0 config set ms_blackhole_osd ${isOn}`
+    for (const command of [dropMessages(true), `pg repeer ${pgid}`]) await ceph(command)
+    const isPeering = async () => (await ceph('pg ls peering activating')).includes(pgid)
+    await until('the group is peering', isPeering, { ...SLOWLY, everyMs: 500 })
+    await ceph(dropMessages(false))
+    const reconnects = 'journalctl --unit limiquantixd --grep "stuck in peering"'
+    const hasReconnected = async () =>
+      (await Promise.all(hosts.all.map(host => host.sh(reconnects)))).some(({ code }) => code === 0)
+    await until('its host reconnects it', hasReconnected, SLOWLY)
+    await site.whole(3)
+    expect(await site.texts(hosts.first)).toBe('intact')
+  })
+
   it('replace a failed disk without a spare one', LONG, async () => {
     tolerate(ERASING_FAULT)
     await expect(site.act(hosts.first, 'remove-disk', { disk: 0 })).rejects.toThrow('Add a disk first')

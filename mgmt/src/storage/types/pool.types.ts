@@ -105,6 +105,8 @@ export interface PoolType<Source> {
   reconcile?(): Promise<void>
   /** Reacts to the loss of one side of a pool. Called every few seconds, for as long as it resolves with true. */
   watch?(poolId: string): Promise<boolean>
+  /** Ends a stall of this host's disks that Ceph would not end; called regularly, also during changes of the pool. */
+  restartPeering?(): Promise<void>
   /** Increases the number of copies, which are created in the background. Returns the new source of the pool. */
   raiseCopies?(pool: PoolRef, source: Source, copies: number): Promise<Source>
   /** Moves its hosts to a host network, or to the management network. `save` stores that in its source. */

@@ -217,6 +217,11 @@ export async function restartAll(): Promise<void> {
 export const areRunning = async (): Promise<boolean> =>
   (await daemonsHere()).every(daemon => instanceRuns(unitOf(daemon)))
 
+export const runningOsds = async (): Promise<number[]> =>
+  (await daemonsHere()).flatMap(name =>
+    name.startsWith('osd.') && instanceRuns(unitOf(name)) ? Number(name.slice(4)) : [],
+  )
+
 /** Stops all daemons of this host, and deletes their files, but not the content of their disks. */
 export async function removeAll(): Promise<void> {
   for (const daemon of await daemonsHere()) await removeDaemon(daemon)

@@ -37,6 +37,7 @@ import { type CephAccess, cephStore } from './ceph.store.ts'
 import { cephUpkeep } from './ceph.upkeep.ts'
 import { cephWitness } from './ceph.witness.ts'
 import type { CephDiskRemoval } from './cluster.schema.ts'
+import { peeringUpkeep } from './peering.ts'
 import { lacksPairs, NEEDS_PAIRS, spaceOf } from './placement.rules.ts'
 import { raiseCopies, refuseNewHost } from './placement.ts'
 import type { CephSource } from './source.schema.ts'
@@ -270,6 +271,7 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
     },
 
     watch: splits.check,
+    restartPeering: peeringUpkeep(options.log),
 
     async whyNeeded(pool) {
       if ((await daemons.ownerHere()) !== pool.id) return undefined
