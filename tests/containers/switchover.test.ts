@@ -16,6 +16,9 @@ const tolerated = [KILLED_SERVICE, INTERRUPTED, /^systemd-socket-proxyd: /]
 
 const FAULTS = ['the link is cut', 'the source service is killed', 'the target service is killed'] as const
 type Fault = (typeof FAULTS)[number]
+const BREAKS = ['it is cancelled', 'one relay is killed', 'all relays are killed', ...FAULTS] as const
+/** How often each of them breaks a migration, with a local disk and again with a shared one. */
+const ROUNDS = FULL ? 5 : 1
 type When = Moment | 'during Perform'
 
 /** `either`: libvirtd may see the end of its client before the call. */
@@ -53,13 +56,37 @@ onContainers('a live migration', { name: 'switchover', tolerated }, hosts => {
     await hosts.machineOf(BRAVO).setLink(true)
   }
 
-  const migrateUntil = async (when: When) => {
-    if (when === 'during Perform') {
-      await onSource('migrate-setspeed mover 1')
-      await pair.migrate()
-      await until('QEMU sends', async () => /Data processed: .* [KM]iB/.test(await onSource('domjobinfo mover')), often)
-      return undefined
+  const migrateSlowly = async () => {
+    await onSource('migrate-setspeed mover 1')
+    const { taskId } = await pair.migrate()
+    const isSending = async () => /Data processed: .* [KM]iB/.test(await onSource('domjobinfo mover'))
+    await until('QEMU sends', isSending, { ...often, everyMs: 250 })
+    return taskId
+  }
+
+  const loseNoGuest = async () => {
+    const { source, target } = pair
+    const qemu = () => run(source.host, 'cat /run/libvirt/qemu/mover.pid')
+    const before = [await qemu(), target.resumes()]
+    for (let round = 0; round < ROUNDS; round++) {
+      const { host } = round % 2 === 0 ? source : target
+      for (const fault of BREAKS) {
+        const taskId = await migrateSlowly()
+        if (fault === 'it is cancelled') await hosts.api.post(`/api/v1/tasks/${taskId}/actions/cancel`)
+        else if (fault === 'one relay is killed') await run(host, 'kill -KILL $(pgrep --newest ^socat)')
+        else if (fault === 'all relays are killed') await run(host, 'kill -KILL $(pgrep ^socat)')
+        else await cause(fault)
+        expect(await pair.settled(), fault).toBe(source)
+        expect([await qemu(), target.resumes()], fault).toEqual(before)
+      }
+      await pair.expectNoLostWrite()
     }
+    await onSource('migrate-setspeed mover 100000')
+    await pair.expectToMigrate()
+  }
+
+  const migrateUntil = async (when: When) => {
+    if (when === 'during Perform') return void (await migrateSlowly())
     const { isReached, release } = gate.holdAt(when)
     await pair.migrate()
     await until(when, isReached, { ...often, everyMs: 50 })
@@ -118,6 +145,9 @@ onContainers('a live migration', { name: 'switchover', tolerated }, hosts => {
     await pair.expectNoLostWrite()
   })
 
+  const broken = `${ROUNDS * BREAKS.length} migrations that break`
+  it(`loses no guest in ${broken} while its local disk is copied`, { timeout: 1_800_000 }, loseNoGuest)
+
   it('leaves a shared disk to the target when it stops the source copy', async () => {
     await pair.addSharedPool()
     const { target } = pair
@@ -126,4 +156,6 @@ onContainers('a live migration', { name: 'switchover', tolerated }, hosts => {
     const file = `$(virsh -q domblklist mover | grep -o '/run/limiquantix-pools/.*')`
     expect(await run(target.host, `stat -c '%U %A' ${file}`)).toMatch(/^libvirt-qemu -rw-....--$/)
   })
+
+  it(`loses no guest in ${broken} while its memory is copied`, { timeout: 1_800_000 }, loseNoGuest)
 })
