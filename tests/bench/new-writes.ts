@@ -16,7 +16,7 @@ const LOADS = {
 export type Load = keyof typeof LOADS
 
 /** `depth` is the mean number of writes in the device. */
-export type Run = { perSecond: number; depth: number }
+export type Run = { seconds: number; perSecond: number; depth: number }
 export type Pair = Record<'ours' | 'theirs', Run>
 
 /** A way to run `qemu-img` on files whose device sums up the time that writes spend in it. */
@@ -30,7 +30,7 @@ export async function runLoad({ qemuImg, writingMs }: Rig, path: string, load: L
   const how = ['-w', '-t', 'none', '-i', aio, '--pattern', '7']
   const output = await qemuImg('bench', '-f', 'qcow2', ...how, '-c', String(count), ...args, path)
   const seconds = Number(/in ([\d.]+) seconds/.exec(output)?.[1])
-  return { perSecond: count / seconds, depth: (writingMs() - before) / 1000 / seconds }
+  return { seconds, perSecond: count / seconds, depth: (writingMs() - before) / 1000 / seconds }
 }
 
 /** Both sides take turns, so that a change of the computer's load affects both. */

@@ -9,9 +9,15 @@ import { freePorts } from '../system/machine.ts'
 import { poolRequests } from '../system/pool-requests.ts'
 import { delayingXfs } from './delaying-xfs.ts'
 import { DISK_BYTES, inPairs, type Load, PROXMOX_OPTIONS, runLoad } from './new-writes.ts'
-import { type NfsWrites, RESULT } from './nfs-writes.ts'
+import { type NfsWrites, RESULT, type Requests } from './nfs-writes.ts'
 
 const SLOW_MS = 600_000
+
+/** By NFS operation, from the client's `mountstats`: how many were sent, and the sum of their round trips. */
+function requestsIn(mountstats: string): Requests {
+  const lines = mountstats.matchAll(/^\s+([A-Z_]+): (\d+)(?: \d+){5} (\d+) /gm)
+  return Object.fromEntries(lines.map(([, name, count, ms]) => [name, { count: Number(count), ms: Number(ms) }]))
+}
 
 function writesStage(context: StageContext): void {
   it('is measured beside a file with the options of Proxmox VE', async () => {
@@ -41,7 +47,15 @@ function writesStage(context: StageContext): void {
       const on = (file: () => Promise<string>) => async () => runLoad({ qemuImg, writingMs }, await file(), load)
       return inPairs(on(volume), on(proxmox))
     }
-    const result: NfsWrites = { random: await compare('random'), sequential: await compare('sequential') }
+    const requests = async () => requestsIn(await context.run('cat /proc/self/mountstats'))
+    const profile = async () => {
+      const path = await volume()
+      const before = await requests()
+      const { seconds } = await runLoad({ qemuImg, writingMs }, path, 'random')
+      return { before, after: await requests(), seconds }
+    }
+    const [random, sequential] = [await compare('random'), await compare('sequential')]
+    const result: NfsWrites = { random, sequential, profile: await profile() }
     writeFileSync(RESULT, JSON.stringify(result))
   })
 }

@@ -1,18 +1,47 @@
 import { inRepo } from '../lib/paths.ts'
-import type { Figure } from './goals.ts'
+import { type Figure, figure } from './goals.ts'
 import { measureInLab } from './in-lab.ts'
 import { type Pair, ratioFigure } from './new-writes.ts'
 
 export const RESULT = inRepo('build/bench-nfs-writes.json')
 
+export type Requests = Record<string, { count: number; ms: number }>
+
 /** What `nfs-writes.lab.ts` has measured. */
-export type NfsWrites = Record<'random' | 'sequential', Pair[]>
+export interface NfsWrites {
+  random: Pair[]
+  sequential: Pair[]
+  /** Around one more run of our random writes. */
+  profile: { before: Requests; after: Requests; seconds: number }
+}
+
+function profileFigure({ before, after, seconds }: NfsWrites['profile']): Figure {
+  const operations = Object.entries(after)
+    .map(([name, { count, ms }]) => ({
+      name,
+      count: count - (before[name]?.count ?? 0),
+      percent: (ms - (before[name]?.ms ?? 0)) / seconds / 10,
+    }))
+    .toSorted((a, b) => b.percent - a.percent)
+  const note = operations
+    .slice(0, 4)
+    .map(({ name, count, percent }) => `${count} × ${name} ${percent.toFixed(0)} %`)
+    .join(', ')
+  const allocating = operations.filter(({ name }) => name.endsWith('ALLOCATE'))
+  const what = 'time of those random writes in which the server allocates'
+  return figure(
+    { key: 'nfs.allocating', what, goal: 'none stated', unit: '%', note: `round trips over the whole time: ${note}` },
+    allocating.reduce((sum, { percent }) => sum + percent, 0),
+    null,
+  )
+}
 
 /** New writes to a volume of an NFS pool, beside a file with the options of Proxmox VE. Needs root. */
 export async function benchNfsWrites(): Promise<Figure[]> {
-  const { random, sequential } = measureInLab<NfsWrites>('nfs-writes', RESULT, 'kernel')
+  const { random, sequential, profile } = measureInLab<NfsWrites>('nfs-writes', RESULT, 'kernel')
   return [
     ratioFigure('nfs.random', "new random writes to a thin disk on NFS, over Proxmox's file options", random, 1),
+    profileFigure(profile),
     ratioFigure('nfs.sequential', 'new sequential writes, over the same', sequential, 1),
   ]
 }
