@@ -37,3 +37,19 @@ it('reads everything again when it has missed too many changes', async () => {
   ended.abort()
   await store.close()
 })
+
+it('serves other work while it reports a long list, and misses no change of that time', async () => {
+  const store = openSqliteStore(':memory:')
+  const ended = new AbortController()
+  const seen = new Map<string, unknown>()
+  await Promise.all(Array.from({ length: 2_000 }, (_, index) => put(store, `/a/${index}`, 'old')))
+  const following = follow(store, '/a/', (key, value) => seen.set(key, value), { signal: ended.signal, log })
+  await new Promise(resolve => setImmediate(resolve))
+  expect(seen.size).toBeLessThan(2_000)
+  await put(store, '/a/999', 'new')
+  await following
+  expect(seen.size).toBe(2_000)
+  await expect.poll(() => seen.get('/a/999')).toBe('new')
+  ended.abort()
+  await store.close()
+})

@@ -1,8 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
+import { mapInSlices } from '../lib/in-slices.ts'
 import { CompactedError, type Store } from './store.ts'
 
 const RETRY_MS = 1_000
+const SLICE = 500
 
 /**
  * Reports the value of every key below `prefix`, and again whenever one changes, also by another host; `undefined` for
@@ -20,15 +22,16 @@ export async function follow(
     else known.add(key)
     tell(key, value, revision)
   }
-  const readAll = async (): Promise<number> => {
+  const readAll = async (slice = Number.POSITIVE_INFINITY): Promise<number> => {
     const { entries, revision } = await store.list(prefix)
     const present = new Set(entries.map(entry => entry.key))
     for (const key of [...known].filter(key => !present.has(key))) note(key, undefined)
-    for (const { key, value, revision } of entries) note(key, value, revision)
+    await mapInSlices(entries, slice, ({ key, value, revision }) => note(key, value, revision))
     return revision
   }
 
-  let from: number | undefined = await readAll()
+  // Later readings take one turn: between slices, they could report an older value than their follower has just written.
+  let from: number | undefined = await readAll(SLICE)
   const watch = async () => {
     while (!signal.aborted) {
       try {
