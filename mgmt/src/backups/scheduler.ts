@@ -1,3 +1,4 @@
+import { nextTurn } from '../core/lib/in-slices.ts'
 import { dueAround } from '../core/lib/schedule.rules.ts'
 import { allSteps, oneByOne } from '../core/lib/together.ts'
 import { runsVms } from '../model/members/role.rules.ts'
@@ -79,6 +80,8 @@ export function createScheduler(context: BackupContext, parts: Parts) {
     const idleJobs = (await store.jobs.list()).filter(isIdle)
     const inventory = await store.inventory()
     const startJob = async (job: StoredJob) => {
+      // Each job looks at all VMs.
+      await nextTurn()
       const now = Date.now()
       const { last } = dueAround(job.config.schedule, now)
       const due = dueMembers(job, inventory, now).map(({ vm }) => vm)

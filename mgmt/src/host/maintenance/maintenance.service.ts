@@ -93,9 +93,10 @@ export function createMaintenanceService(
     const phase = stateOf(hostId)
     const vmIds = phase === 'on' ? current.get(hostId)?.vmIds : undefined
     const vms = await ports.guests.preview(hostId, { vmIds, copyDisks })
+    const judged = new Set(vms.map(({ id }) => id))
     // Guests that are being created or deleted, or that another tool has defined, are shut down too.
     for (const { id, name } of phase === 'on' ? [] : await ports.guests.running(hostId)) {
-      if (vms.some(vm => vm.id === id)) continue
+      if (judged.has(id)) continue
       const reason = 'It is being created or deleted, or was not created by LimiQuantix.'
       vms.push({ id, name, outcome: 'stays', hostName: null, reason, localDiskBytes: null, poolName: null })
     }

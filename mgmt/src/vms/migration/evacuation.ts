@@ -155,8 +155,8 @@ export function createEvacuation(
 
   return {
     async preview(hostId, { vmIds, copyDisks = false } = {}) {
-      const isAffected = (vm: StoredVm) =>
-        vmIds?.includes(vm.id) ?? !['off', 'crashed', 'unknown'].includes(powerOf(vm))
+      const named = vmIds && new Set(vmIds)
+      const isAffected = (vm: StoredVm) => named?.has(vm.id) ?? !['off', 'crashed', 'unknown'].includes(powerOf(vm))
       const judge = async (vm: StoredVm, batch: Placements) => {
         // All reads of a choice resolve at once, so no other request would be served in between.
         await nextTurn()
