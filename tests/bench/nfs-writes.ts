@@ -20,20 +20,16 @@ function profileFigure({ before, after, seconds }: NfsWrites['profile']): Figure
     .map(([name, { count, ms }]) => ({
       name,
       count: count - (before[name]?.count ?? 0),
-      percent: (ms - (before[name]?.ms ?? 0)) / seconds / 10,
+      underWay: (ms - (before[name]?.ms ?? 0)) / seconds / 1000,
     }))
-    .toSorted((a, b) => b.percent - a.percent)
+    .toSorted((a, b) => b.underWay - a.underWay)
   const note = operations
-    .slice(0, 4)
-    .map(({ name, count, percent }) => `${count} × ${name} ${percent.toFixed(0)} %`)
+    .slice(0, 2)
+    .map(({ name, count, underWay }) => `${underWay.toFixed(2)} of ${count} × ${name}`)
     .join(', ')
-  const allocating = operations.filter(({ name }) => name.endsWith('ALLOCATE'))
-  const what = 'time of those random writes in which the server allocates'
-  return figure(
-    { key: 'nfs.allocating', what, goal: 'none stated', unit: '%', note: `round trips over the whole time: ${note}` },
-    allocating.reduce((sum, { percent }) => sum + percent, 0),
-    null,
-  )
+  const what = 'requests under way in those random writes'
+  const underWay = operations.reduce((sum, each) => sum + each.underWay, 0)
+  return figure({ key: 'nfs.requests', what, goal: 'none stated', unit: '', note: `mean: ${note}` }, underWay, null)
 }
 
 /** New writes to a volume of an NFS pool, beside a file with the options of Proxmox VE. Needs root. */
