@@ -1,3 +1,5 @@
+import { globSync, statSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { Metrics } from '../../mgmt/src/core/api/common.schema.ts'
 import { NfsServer } from '../lib/storage-servers.ts'
@@ -11,6 +13,7 @@ import { MarkingGuest } from './lab/marking-guest.ts'
 import { onKernelHost } from './lab/suite.ts'
 import { replicaStage, waveStage } from './stages/arrivals.ts'
 
+const GIB = 2 ** 30
 const SLOW_MS = 600_000
 /** A test that ends sooner has not met the grace period. */
 const GRACE_MS = 75_000
@@ -31,6 +34,13 @@ function nfsStage(context: StageContext): void {
         send('/pools', { name: 'nas', source: { type: 'nfs', server: `10.0.2.2:${server.port}`, path: '/vms' } }),
       )
       guest = await MarkingGuest.start(context, 'guest', 'nas')
+    })
+
+    it('has long files for thin disks, and keeps their holes', async () => {
+      await done(send('/volumes', { name: 'thin', sizeBytes: 100 * GIB, poolId: 'nas' }))
+      const files = globSync(join(directory, '**/volumes/*.qcow2')).map(path => statSync(path))
+      expect(files.filter(({ size }) => size > 100 * GIB).map(({ blocks }) => blocks * 512 < 2 ** 22)).toEqual([true])
+      expect(globSync(join(directory, '**/.limiquantix-holes-*'))).toEqual([])
     })
 
     it('affects no VM of another pool while it is silent, even when one of its own is stopped', async () => {

@@ -14,7 +14,7 @@ import { aboveReserve } from '../pools/pool.reserve.ts'
 import type { DiskFile, PoolDriver } from '../storage.driver.ts'
 import { freeSpaceIn, usableBytesIn } from '../storage.rules.ts'
 import { createLayerFiles } from './layer.files.ts'
-import { isLong, makeLong } from './layer.length.ts'
+import { layerLengths } from './layer.length.ts'
 import { identicalFiles, overlayCreator } from './layer.overlay.ts'
 import { applyRemedy, checkIntegrity, measured, measuredForeign, readingForeign } from './pool.convert.ts'
 import { createFilePool } from './pool.files.ts'
@@ -46,8 +46,6 @@ function explainTooLarge(cause: unknown): never {
 /** A file that is missing or locked is reported by the step that needs it. */
 const repairBitmaps = (file: DiskFile) => removeBrokenBitmaps(file).catch(() => {})
 
-const makeNewLong = (path: string) => makeLong({ path, format: 'qcow2' }, { isNew: true })
-
 /**
  * Runs `make` for a new file; when that fails in any way, the file is deleted and a full disk is reported as
  * `no_space`.
@@ -71,6 +69,8 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
   const pool = createFilePool({ ...options, isFull: async () => usableBytesIn(await space()) === 0 })
   let prepared = false
   let hasReflinks: boolean | undefined
+  const { isLong, makeLong } = layerLengths(options.root)
+  const makeNewLong = (path: string) => makeLong({ path, format: 'qcow2' }, { isNew: true })
 
   /** Refuses all operations while the pool's file system is missing; creates the directories at first use. */
   const online = async () => {

@@ -100,6 +100,17 @@ export async function hasReflinks(path: string): Promise<boolean> {
   }
 }
 
+/** Whether a file that is made longer takes no space for that. `path` is the name of a temporary file. */
+export async function keepsHoles(path: string): Promise<boolean> {
+  const length = 16 * 2 ** 20
+  try {
+    await setLength(path, length, 'wx')
+    return (await stat(path)).blocks * 512 < length / 2
+  } finally {
+    await remove(path)
+  }
+}
+
 /** Replaces the content of a file with that of another, keeping its owner and permissions. */
 export async function overwrite(from: string, to: string): Promise<void> {
   await copyFile(from, to)
@@ -237,9 +248,10 @@ export async function listNames(path: string): Promise<string[]> {
   return (await unlessMissing(readdir(path))) ?? []
 }
 
-const XFS_MAGIC = 0x5846_5342
+const FILE_SYSTEMS: Readonly<Record<number, 'xfs' | 'nfs'>> = { 0x5846_5342: 'xfs', 0x6969: 'nfs' }
 
-export const isOnXfs = async (path: string): Promise<boolean> => (await statfs(path)).type === XFS_MAGIC
+/** Undefined for any other type. */
+export const fileSystemOf = async (path: string) => FILE_SYSTEMS[(await statfs(path)).type]
 
 /** Size and free space (for everybody, not only root) of the file system that holds `path`. */
 export async function spaceOf(path: string): Promise<{ capacityBytes: number; availableBytes: number }> {
