@@ -37,17 +37,27 @@ export function repairsStage(site: CephSite, { allFailures }: { allFailures: boo
   })
 
   it('reconnect a disk whose placement groups are stuck in peering', LONG, async () => {
-    const { pgid } = await site.ceph<{ pgid: string }>(hosts.first, `osd map ${poolOf(site.poolId)} filled-2`)
-    // For less time than heartbeats may be missing, so that all OSDs stay up.
-    const dropMessages = (isOn: boolean) => `tell osd.0 config set ms_blackhole_osd ${isOn}`
-    for (const command of [dropMessages(true), `pg repeer ${pgid}`]) await ceph(command)
-    const isPeering = async () => (await ceph('pg ls peering activating')).includes(pgid)
-    await until('the group is peering', isPeering, { ...SLOWLY, everyMs: 500 })
-    await ceph(dropMessages(false))
+    const query = <T>(command: string) => site.ceph<T>(hosts.first, command)
+    const group = await query<{ pgid: string; acting_primary: number }>(`osd map ${poolOf(site.poolId)} filled-2`)
+    const dropMessages = (isOn: boolean) => ceph(`tell osd.${group.acting_primary} config set ms_blackhole_osd ${isOn}`)
+    // Heartbeats are dropped too, and all OSDs are to stay up.
+    await ceph('config set global osd_heartbeat_grace 600')
+    await dropMessages(true)
+    await ceph(`pg repeer ${group.pgid}`)
+    // An OSD that learns of the new map later would report to the primary, and so end the wait.
+    const haveAllReported = async () => {
+      if (!(await ceph('pg ls peering')).includes(group.pgid)) return false
+      const { epoch } = await query<{ epoch: number }>('osd stat')
+      const all = await Promise.all([0, 1, 2, 3].map(id => query<{ newest_map: number }>(`tell osd.${id} status`)))
+      return all.every(({ newest_map }) => newest_map >= epoch)
+    }
+    await until('the group waits for messages that were lost', haveAllReported, SLOWLY)
+    await dropMessages(false)
     const reconnects = 'journalctl --unit limiquantixd --grep "stuck in peering"'
     const hasReconnected = async () =>
       (await Promise.all(hosts.all.map(host => host.sh(reconnects)))).some(({ code }) => code === 0)
     await until('its host reconnects it', hasReconnected, SLOWLY)
+    await ceph('config rm global osd_heartbeat_grace')
     await site.whole(3)
     expect(await site.texts(hosts.first)).toBe('intact')
   })
