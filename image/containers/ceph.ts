@@ -25,7 +25,8 @@ const blockdevices = CEPH_DISKS.map(name => ({
   size: CEPH_DISK_BYTES,
   rm: false,
   ro: false,
-  rota: false,
+  // Ceph takes a file for a hard disk, and a pool refuses to mix the types.
+  rota: true,
   'log-sec': 512,
   partn: null,
 }))

@@ -23,7 +23,7 @@ onContainers('a pool on one disk', options, hosts => {
       source: { type: 'ceph', disks: ['sdb'], copies: 1 },
     })
     await site.fill(hosts.first, 'kept')
-    await site.act(hosts.first, 'add-disks', { disks: ['sdc'], allowMixedDisks: true })
+    await site.act(hosts.first, 'add-disks', { disks: ['sdc'] })
     await site.act(hosts.first, 'remove-disk', { disk: 0 })
     expect((await site.whole(1)).disks).toMatchObject([{ number: 1 }])
     expect(await site.texts(hosts.first)).toBe('kept')
