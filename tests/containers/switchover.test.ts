@@ -59,7 +59,13 @@ onContainers('a live migration', { name: 'switchover', tolerated }, hosts => {
   const migrateSlowly = async () => {
     await onSource('migrate-setspeed mover 1')
     const { taskId } = await pair.migrate()
-    const isSending = async () => /Data processed: .* [KM]iB/.test(await onSource('domjobinfo mover'))
+    // Until it sends, QEMU reports the amount of its previous migration.
+    const amounts = new Set<string>()
+    const isSending = async () => {
+      for (const amount of (await onSource('domjobinfo mover')).match(/Data processed: .* [KM]iB/) ?? [])
+        amounts.add(amount)
+      return amounts.size > 1
+    }
     await until('QEMU sends', isSending, { ...often, everyMs: 250 })
     return taskId
   }

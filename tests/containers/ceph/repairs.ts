@@ -44,12 +44,11 @@ export function repairsStage(site: CephSite, { allFailures }: { allFailures: boo
     await ceph('config set global osd_heartbeat_grace 600')
     await dropMessages(true)
     await ceph(`pg repeer ${group.pgid}`)
-    // An OSD that learns of the new map later would report to the primary, and so end the wait.
+    // OSDs pass maps on to each other. One that gets the new map later would report to the primary, and end its wait.
     const haveAllReported = async () => {
-      if (!(await ceph('pg ls peering')).includes(group.pgid)) return false
-      const { epoch } = await query<{ epoch: number }>('osd stat')
-      const all = await Promise.all([0, 1, 2, 3].map(id => query<{ newest_map: number }>(`tell osd.${id} status`)))
-      return all.every(({ newest_map }) => newest_map >= epoch)
+      const isPeering = (await ceph('pg ls peering')).includes(group.pgid)
+      await ceph("tell 'osd.*' get_latest_osdmap")
+      return isPeering
     }
     await until('the group waits for messages that were lost', haveAllReported, SLOWLY)
     await dropMessages(false)
