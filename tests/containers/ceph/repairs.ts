@@ -57,7 +57,7 @@ export function repairsStage(site: CephSite, { allFailures }: { allFailures: boo
       (await Promise.all(hosts.all.map(host => host.sh(reconnects)))).some(({ code }) => code === 0)
     await until('its host reconnects it', hasReconnected, SLOWLY)
     await ceph('config rm global osd_heartbeat_grace')
-    await site.whole(3)
+    await until('all groups have peered', async () => (await site.state()).completePercent === 100, SLOWLY)
     expect(await site.texts(hosts.first)).toBe('intact')
   })
 
