@@ -39,7 +39,7 @@ function nfsStage(context: StageContext): void {
     it('has long files for thin disks, and keeps their holes', async () => {
       await done(send('/volumes', { name: 'thin', sizeBytes: 100 * GIB, poolId: 'nas' }))
       const files = globSync(join(directory, '**/volumes/*.qcow2')).map(path => statSync(path))
-      expect(files.filter(({ size }) => size > 100 * GIB).map(({ blocks }) => blocks * 512 < 2 ** 22)).toEqual([true])
+      expect(files.find(({ size }) => size > 100 * GIB)?.blocks).toBeLessThan(2 ** 22 / 512)
       expect(globSync(join(directory, '**/.limiquantix-holes-*'))).toEqual([])
     })
 
