@@ -55,13 +55,15 @@ export async function awaitStart(virsh: Virsh, id: string, start: Promise<void>,
 }
 
 /** The kernel may need minutes to free the memory of a large VM, which has at most that of the host. */
-export async function stopDomain(virsh: Virsh, id: string): Promise<void> {
+export async function stopDomain(virsh: Virsh, id: string): Promise<'ended' | 'ended-late'> {
   try {
     await virsh.destroy(id)
+    return 'ended'
   } catch (error) {
-    if (isNotRunning(error)) return
+    if (isNotRunning(error)) return 'ended'
     if (!isTimedOut(error) && !isStillEnding(error)) throw error
     const forMs = Math.ceil(totalmem() / 2 ** 30) * GIB_MS.onDemand
     if (!(await pollUntil(async () => (await stateOf(virsh, id)) === 'off', { everyMs: POLL_MS, forMs }))) throw error
+    return 'ended-late'
   }
 }

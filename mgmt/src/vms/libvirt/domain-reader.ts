@@ -13,6 +13,7 @@ import { lastWordsOf } from './last-words.ts'
 import { hasIoError, ioErrorOf, powerOf, problemOf } from './messages.ts'
 import { oomKills } from './oom-kills.ts'
 import { NOT_RESPONDING } from './silence.rules.ts'
+import { slowStops } from './slow-stops.ts'
 
 /** While a domain is busy, libvirt delays each of its two definitions by 30 s. That must count as no response. */
 const READ_MS = 55_000
@@ -38,6 +39,7 @@ export function domainReader(
   ids: Map<string, string>,
   readFiles = storedDomains,
   kills = oomKills(),
+  stops = slowStops(),
 ): Pick<VmDriver, 'get' | 'list'> {
   const parsers = { inactive: domainParser(), live: domainParser() }
   const forgetNames = (id: string) => {
@@ -74,6 +76,7 @@ export function domainReader(
     // The domain may have been stopped since.
     const pausedFor = hasIoError(stats) ? ioErrorOf(await virsh.diskErrors(id).catch(() => '')) : undefined
     const oomKilledAt = await kills.killedAt(id, powerOf(stats))
+    if (await stops.wasStopped(vm, powerOf(stats))) return { ...vm, power: 'off', problem: null }
     if (oomKilledAt !== undefined) return { ...vm, power: 'crashed', problem: OOM_KILLED, oomKilledAt }
     const problem = problemOf(stats, vm.hardware.options.watchdog, pausedFor) ?? (await kvmFailureOf(stats))
     const lastWords = powerOf(stats) === 'crashed' ? await lastWordsOf(stats.name) : ''

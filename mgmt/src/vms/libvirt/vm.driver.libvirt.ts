@@ -40,6 +40,7 @@ import { oomKills } from './oom-kills.ts'
 import { checkPciDevices } from './pci.ts'
 import { libvirtSamples } from './samples.ts'
 import { libvirtSecureBoot } from './secure-boot.ts'
+import { slowStops } from './slow-stops.ts'
 import { libvirtSnapshots, type SnapshotVerbs } from './snapshots.ts'
 import { hostMemory, startDomain } from './start.ts'
 import { libvirtWindowsSetup, removeSetupCd, writeSetupCd } from './windows-setup.ts'
@@ -216,7 +217,7 @@ class LibvirtDriver implements VmDriver {
     const verbs: Record<VmAction, () => Promise<void>> = {
       start: () => startDomain(this.#virsh, id),
       shutdown: () => this.#virsh.shutdown(id),
-      stop: () => stopDomain(this.#virsh, id),
+      stop: () => slowStops().noting(id, () => stopDomain(this.#virsh, id)),
       reboot: () => this.#virsh.reboot(id),
       reset: () => this.#virsh.reset(id),
       pause: () => this.#virsh.suspend(id),

@@ -1,0 +1,35 @@
+import { rm } from 'node:fs/promises'
+import type { PowerState } from '../../model/vms/vm.schema.ts'
+import { modifiedAt } from '../../system/files/files.ts'
+import { mark, startedAt } from '../../system/libvirt/libvirt-files.ts'
+import { isStillEnding, isTimedOut } from '../../system/libvirt/virsh-error.ts'
+
+/**
+ * libvirt waits 40 s for a QEMU that it has killed. One that ends later, because it waits for its storage or frees much
+ * memory, counts as crashed there, and high availability would start it again. A file outlasts the service.
+ */
+export function slowStops(directory = '/run/limiquantix/stopped', startOf = startedAt) {
+  const forget = (id: string) => rm(`${directory}/${id}`, { force: true })
+
+  return {
+    /** Runs `stop`, and remembers it unless libvirt has seen it end, or has refused it. */
+    async noting(id: string, stop: () => Promise<'ended' | 'ended-late'>): Promise<void> {
+      // A full file system must not keep a VM from being stopped.
+      await mark(`${directory}/${id}`).catch(() => {})
+      const outcome = await stop().catch(async error => {
+        if (!isTimedOut(error) && !isStillEnding(error)) await forget(id)
+        throw error
+      })
+      if (outcome === 'ended') await forget(id)
+    },
+
+    /** Whether a crash is the end of such a stop. Call it with each power state that is read. */
+    async wasStopped({ id, name }: { id: string; name: string }, power: PowerState): Promise<boolean> {
+      const stoppedAt = power === 'off' ? undefined : await modifiedAt(`${directory}/${id}`)
+      if (stoppedAt === undefined) return false
+      if (power === 'crashed') return true
+      if (((await startOf(name)) ?? 0) > stoppedAt) await forget(id)
+      return false
+    },
+  }
+}
