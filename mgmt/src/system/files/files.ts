@@ -248,10 +248,14 @@ export async function listNames(path: string): Promise<string[]> {
   return (await unlessMissing(readdir(path))) ?? []
 }
 
-const FILE_SYSTEMS: Readonly<Record<number, 'xfs' | 'nfs'>> = { 0x5846_5342: 'xfs', 0x6969: 'nfs' }
+/** By the magic numbers of statfs(2). */
+const FILE_SYSTEMS = new Map<number, 'xfs' | 'nfs'>([
+  [0x5846_5342, 'xfs'],
+  [0x6969, 'nfs'],
+])
 
 /** Undefined for any other type. */
-export const fileSystemOf = async (path: string) => FILE_SYSTEMS[(await statfs(path)).type]
+export const fileSystemOf = async (path: string) => FILE_SYSTEMS.get((await statfs(path)).type)
 
 /** Size and free space (for everybody, not only root) of the file system that holds `path`. */
 export async function spaceOf(path: string): Promise<{ capacityBytes: number; availableBytes: number }> {
