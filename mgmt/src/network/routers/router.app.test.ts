@@ -168,8 +168,12 @@ describe('the API of routers', () => {
     ['10.90.3.2', '203.0.113.11', 22, 'passes', 'floating IP 203.0.113.11 leads to web'],
     ['198.51.100.7', '203.0.113.10', 23, 'blocked', 'no port forward or load balancer for TCP 23'],
   ])('traces %s to %s:%i', async (from, to, port, verdict, text) => {
-    const trace = await send('GET', `network-trace?fromAddress=${from}&toAddress=${to}&port=${port}`)
-    expect([trace.verdict, JSON.stringify(trace.steps)]).toEqual([verdict, expect.stringContaining(text)])
+    const trace = async () => {
+      const { verdict, steps } = await send('GET', `network-trace?fromAddress=${from}&toAddress=${to}&port=${port}`)
+      return [verdict, JSON.stringify(steps)]
+    }
+    // The backends of a load balancer that was edited above are healthy only from their next check on.
+    await expect.poll(trace, patient).toEqual([verdict, expect.stringContaining(text)])
   })
 
   it.each([
