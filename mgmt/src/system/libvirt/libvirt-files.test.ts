@@ -1,8 +1,10 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
-import { mayRunDomains, removeSeed, writeSeed } from './libvirt-files.ts'
+import { expect, it, onTestFinished } from 'vitest'
+import { isEnding, mayRunDomains, removeSeed, writeSeed } from './libvirt-files.ts'
 
 it('detects by the files of their processes whether domains may be running', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'lqx-domains-'))
@@ -15,6 +17,21 @@ it('detects by the files of their processes whether domains may be running', asy
   } finally {
     await rm(directory, { recursive: true })
   }
+})
+
+it('tells a process that works from one that is killed, but still listed', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'lqx-domains-'))
+  // Its parent never collects it.
+  const parent = spawn('sh', ['-c', 'sleep 60 & echo $!; exec sleep 60'])
+  onTestFinished(async () => {
+    parent.kill()
+    await rm(directory, { recursive: true })
+  })
+  const pid = Number(String((await once(parent.stdout, 'data'))[0]))
+  await writeFile(join(directory, 'web.pid'), `${pid}`)
+  expect(await isEnding('web', directory)).toBe(false)
+  process.kill(pid, 'SIGKILL')
+  expect([await isEnding('web', directory), await isEnding('gone', directory)]).toEqual([true, true])
 })
 
 it('removes a medium with its secrets, also one that was being written when the service was killed', async () => {

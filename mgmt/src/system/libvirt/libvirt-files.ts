@@ -1,6 +1,6 @@
 import { mkdir, open, readdir, rm, stat, utimes, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { makeDirectory, modifiedAt, replaceFile, unfinished } from '../files/files.ts'
+import { makeDirectory, modifiedAt, readText, replaceFile, unfinished } from '../files/files.ts'
 
 /** Makes the empty file `path`, which `isMarked` looks for. */
 export async function mark(path: string): Promise<void> {
@@ -18,6 +18,17 @@ export async function startedAt(name: string, runDirectory = '/run/libvirt/qemu'
   } catch {
     return null
   }
+}
+
+/** In the masks of `/proc/PID/status`. */
+const SIGKILL = 1n << 8n
+
+/** Whether the QEMU of a domain has ended, or only waits for the kernel: it was killed, or has given up its memory. */
+export async function isEnding(name: string, runDirectory = '/run/libvirt/qemu'): Promise<boolean> {
+  const pid = Number(await readText(`${runDirectory}/${name}.pid`))
+  const status = (await readText(`/proc/${pid}/status`).catch(() => undefined)) ?? ''
+  const pending = BigInt(`0x${/^ShdPnd:\s+(\w+)/m.exec(status)?.[1] ?? 0}`)
+  return (pending & SIGKILL) !== 0n || !status.includes('\nVmSize:')
 }
 
 /**

@@ -1,7 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { VirshError } from '../../system/libvirt/virsh-error.ts'
 import { domainReader } from './domain-reader.ts'
 import { oomKills } from './oom-kills.ts'
 import { slowStops } from './slow-stops.ts'
@@ -16,8 +17,9 @@ const [RUNNING, CRASHED] = [
 async function host() {
   const directory = await mkdtemp(join(tmpdir(), 'lqx-stops-'))
   onTestFinished(() => rm(directory, { recursive: true }))
-  const qemu = { startedAt: 1 }
-  const newStops = () => slowStops(directory, async () => qemu.startedAt)
+  const qemu = { startedAt: 1, isEnding: true }
+  const newStops = () =>
+    slowStops(directory, { startedAt: async () => qemu.startedAt, isEnding: async () => qemu.isEnding })
   /** As a service that has just started reads it. */
   const powerIn = async ([state = '', reason = '']: string[]) => {
     const values = new Map(Object.entries({ 'state.state': state, 'state.reason': reason }))
@@ -45,4 +47,17 @@ it('neither a stop in time nor a refused one hides a later crash', async () => {
   expect(await powerIn(CRASHED)).toBe('crashed')
   await expect(stops.noting('a', () => Promise.reject(new Error('access denied')))).rejects.toThrow('access denied')
   expect(await powerIn(CRASHED)).toBe('crashed')
+})
+
+it.each([
+  [true, 'off'],
+  [false, 'crashed'],
+])('a stop that has timed out hides a later crash only if it has reached QEMU (%s)', async (isEnding, power) => {
+  const { qemu, stops, powerIn } = await host()
+  qemu.isEnding = isEnding
+  const timeout = new VirshError('destroy', 'no response within 60 s')
+  await expect(stops.noting('a', () => Promise.reject(timeout))).rejects.toBe(timeout)
+  vi.setSystemTime(Date.now() + 300_000)
+  onTestFinished(() => void vi.useRealTimers())
+  expect([await powerIn(RUNNING), await powerIn(CRASHED)]).toEqual(['running', power])
 })
