@@ -227,7 +227,7 @@ export function createPeers(options: {
     hostCapacities: async () => capacitiesOf(await cluster().all.hosts(), await cluster().all.vms(), []),
     totalCapacity: async () => totalCapacity(capacitiesOf(await cluster().all.hosts(), [], [])),
     whyOnlyOnItsHost: vm => whyOnlyOnItsHost(core.store, vm),
-    localResources: vm => localResources(core.store, vm),
+    localResources: (vm, batch) => localResources(core.store, vm, batch),
     localImageName: async id => (await neededImages(core.store, [id])).find(({ isShared }) => !isShared)?.name,
     async whoReaches(hostId) {
       const found = others()

@@ -1,6 +1,10 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import type { Kind } from '../../core/kinds/declarations.ts'
+import { keyOf } from '../../core/kinds/keys.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
+import { resourcePoolKind } from '../../model/resource-pools/resource-pool.kind.ts'
+import { ResourcePoolCreate } from '../../model/resource-pools/resource-pool.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { testCore } from '../../testing/core.ts'
 import { testSpec } from '../../testing/domain-spec.ts'
@@ -9,6 +13,7 @@ import { runningVm } from '../../testing/many-hosts.ts'
 import { storedValue } from '../../testing/stored-values.ts'
 import { hardwareOf } from '../../vms/domain-xml/spec.ts'
 import { runningCpuOf } from '../../vms/migration/migration.rules.ts'
+import { affinityRuleKind } from '../affinity/affinity.kind.ts'
 import { memberStore } from '../membership/member.store.ts'
 import type { Batch, MovingVm } from '../placement/placement.port.ts'
 import { chooseOtherHost, judgeOtherHosts } from './other-host.ts'
@@ -239,5 +244,53 @@ test('a batch reads the cluster once, and chooses as single choices do', async (
   const inBatch = await choose(true)
   expect([reads, inBatch]).toEqual([1, ['bravo', 'charlie', 'bravo', 'charlie', null, null, null, 'charlie']])
   expect(await choose(false)).toEqual(inBatch)
+  await core.close()
+})
+
+test('a batch reads pools, rules and reservations once, and counts its own choices against them', async () => {
+  const core = testCore()
+  const [alpha, bravo, charlie, poolId, resourcePoolId] = [core.hostId, newId(), newId(), newId(), newId()]
+  const hosts = Object.entries({ alpha, bravo, charlie }).map(
+    ([name, id]) => ({ id, name, state: { status: 'online', cpu: { threads: 4 }, memoryBytes: 2 ** 36 } }) as Host,
+  )
+  // Each VM has two CPUs. The first five have reserved them, and the others are kept apart.
+  const vms = Array.from({ length: 8 }, (_, index) => {
+    const vm = runningVm(index, alpha)
+    return { ...vm, config: { ...vm.config, ...(index < 5 ? { resourcePoolId } : { tags: ['db'] }) } }
+  })
+  const put = (kind: string, id: string, config: object) =>
+    ({ op: 'put', key: recordKey(kind, id), value: storedValue(kind, kind, alpha, config) }) as const
+  const putShared = (kind: Kind, id: string, config: object) => {
+    const { hostId: _host, phase: _phase, ...value } = storedValue(kind.name, 'apart', alpha, config)
+    return { op: 'put', key: keyOf(kind, id), value } as const
+  }
+  const { name: _, ...reserved } = ResourcePoolCreate.parse({ name: 'gold', cpuReservation: 10 })
+  const apart = { type: 'apart', strength: 'must', enabled: true, vmIds: [], tags: ['db'], hostIds: [] }
+  await core.store.commit([
+    put('pools', poolId, { shared: true }),
+    putShared(resourcePoolKind, resourcePoolId, reserved),
+    putShared(affinityRuleKind, newId(), apart),
+    ...vms.flatMap(({ id, config }) => [
+      put('vms', id, config),
+      ...config.disks.map(({ volumeId }) => put('volumes', volumeId, { poolId })),
+    ]),
+  ])
+  const cluster = { store: core.store, all: { hosts: async () => hosts, vms: async () => vms, pools: async () => [] } }
+  const reads = [vi.spyOn(core.store, 'get'), vi.spyOn(core.store, 'list')]
+  const batch: Batch = { planned: [] }
+  const targets = []
+  for (const { id, name, config } of vms) {
+    const { bestId, hosts } = await judgeOtherHosts({ id, name, config, hostId: alpha }, [], cluster, batch)
+    if (bestId !== null) batch.planned.push({ vmId: id, hostId: bestId, cpus: 2, memoryMiB: 2048 })
+    targets.push(hosts.find(host => host.id === bestId)?.name ?? hosts[0]?.problem)
+  }
+  expect(targets).toEqual([
+    ...['bravo', 'charlie', 'bravo', 'charlie'],
+    'bravo has too few CPUs for the reservations of resource pools.',
+    ...['bravo', 'charlie'],
+    'bravo has "vms", and the rule "apart" keeps them apart.',
+  ])
+  const keys = reads.flatMap(({ mock }) => mock.calls.map(([key]) => key)).filter(key => !key.includes('members'))
+  expect(keys).toEqual([...new Set(keys)])
   await core.close()
 })

@@ -11,15 +11,14 @@ import { whyHostCannotRun } from '../../model/hardware/presets.rules.ts'
 import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { memberStore } from '../membership/member.store.ts'
-import { withRules } from '../placement/placement.affinity.ts'
-import { imagesMissingOn, neededImages } from '../placement/placement.images.ts'
+import { asCandidate, withVerdicts } from '../placement/placement.affinity.ts'
+import { imagesMissingOn } from '../placement/placement.images.ts'
 import type { Batch, IncomingVm, MoveChoices, MoveTo, MovingVm, PlacementPort } from '../placement/placement.port.ts'
-import { judgeReservations } from '../placement/placement.resource-pools.ts'
 import { type HostCapacity, placeVm, whyNotOn } from '../placement/placement.rules.ts'
-import { onOneHost, placed, type Reference, unreachablePools } from '../placement/placement.ts'
+import { onOneHost, type Places, placesIn, type Reference, unreachablePools } from '../placement/places.ts'
 import { type Cluster, type Survey, surveyOf } from '../placement/survey.ts'
 
-const ADVICE: Partial<Record<Reference[0], string>> = {
+const ADVICE: Partial<Record<string, string>> = {
   volumes: 'To copy it, choose a pool when you move this VM.',
   networks: 'Connect the VM to a bridged network.',
 }
@@ -47,29 +46,23 @@ const except = (references: readonly Reference[], others: readonly Reference[]):
   references.filter(([, , id]) => !others.some(other => other[2] === id))
 
 /** What only the host of the VM has, apart from the `copied` volumes, and what to do about it. */
-async function boundBy(store: Store, vm: MovingVm, copied: readonly Reference[]): Promise<string | undefined> {
-  for (const reference of except([...volumesOf(vm), ...networksOf(vm), ...snapshotsOf(vm)], copied)) {
-    const [found] = await onOneHost(store, [reference])
-    if (found === undefined) continue
-    return `only its host has ${found.what}. ${ADVICE[reference[0]] ?? ''}`.trimEnd()
-  }
-  return undefined
+async function boundBy(places: Places, vm: MovingVm, copied: readonly Reference[]): Promise<string | undefined> {
+  const [found] = await onOneHost(places, except([...volumesOf(vm), ...networksOf(vm), ...snapshotsOf(vm)], copied))
+  return found && `only its host has ${found.what}. ${ADVICE[found.resource.kind] ?? ''}`.trimEnd()
 }
 
-export const whyOnlyOnItsHost = (store: Store, vm: MovingVm): Promise<string | undefined> => boundBy(store, vm, [])
+export const whyOnlyOnItsHost = (store: Store, vm: MovingVm): Promise<string | undefined> =>
+  boundBy(placesIn(store), vm, [])
 
-export async function localResources(store: Store, vm: MovingVm): Promise<ResourceRef[]> {
+export async function localResources(store: Store, vm: MovingVm, batch?: Batch): Promise<ResourceRef[]> {
   const all = new Map([...volumesOf(vm), ...othersOf(vm), ...snapshotsOf(vm)].map(each => [each[2], each]))
-  return (await onOneHost(store, [...all.values()])).map(({ resource }) => resource)
+  return (await onOneHost(placesIn(store, batch), [...all.values()])).map(({ resource }) => resource)
 }
 
 /** Volumes of its disks and snapshots in pools that only the host of the VM has. */
-async function localVolumes(store: Store, vm: MovingVm): Promise<Reference[]> {
-  const all = [...volumesOf(vm), ...snapshotsOf(vm)]
-  const found = [...new Map(all.map(each => [each[2], each])).values()].map(async each =>
-    (await onOneHost(store, [each])).length > 0 ? [each] : [],
-  )
-  return (await Promise.all(found)).flat()
+async function localVolumes(places: Places, vm: MovingVm): Promise<Reference[]> {
+  const all = new Map([...volumesOf(vm), ...snapshotsOf(vm)].map(each => [each[2], each]))
+  return (await onOneHost(places, [...all.values()])).map(({ resource }) => ['volumes', 'volume', resource.id])
 }
 
 /** Snapshots can only be copied to pools that store files, as those for images do. */
@@ -81,21 +74,17 @@ const takesSnapshots = ({ snapshots = [] }: MovingVm, copied: readonly Reference
 async function capacitiesFor(
   vm: MovingVm,
   references: readonly Reference[],
-  { store, lists }: { store: Store; lists: Survey },
+  { places, lists }: { places: Places; lists: Survey },
 ): Promise<HostCapacity[]> {
-  const { hosts, vms, pools, zones } = lists
-  const { incoming, loaded } = lists.without(vm.id)
+  const { hosts, pools, zones } = lists
+  const { incoming, loaded, reservations } = await lists.without(vm.id)
   const capacities = loaded.filter(({ id }) => id !== vm.hostId)
-  const away = await unreachablePools(store, [...references, ...snapshotsOf(vm)], pools)
+  const away = await unreachablePools(places, [...references, ...snapshotsOf(vm)], pools)
   // In its CD drives. Those that are missing are copied.
-  const images = await neededImages(store, imagesOf(vm.config))
+  const images = await places.images(imagesOf(vm.config))
   const isMigration = hosts.some(({ id, state }) => id === vm.hostId && state.status !== 'offline')
-  const whyReserved = await judgeReservations(
-    store,
-    vm,
-    { capacities: lists.capacities, vms, incoming },
-    { isMigration },
-  )
+  const whyReserved = reservations.judge(vm, { isMigration })
+  const verdicts = await lists.affinity(asCandidate(vm), async () => incoming)
   const candidates = capacities.map(candidate => {
     const pool = away.get(candidate.id)
     const host = hosts.find(({ id }) => id === candidate.id)
@@ -112,7 +101,7 @@ async function capacitiesFor(
     const isInOtherZone = zones.has(vm.hostId) && zones.get(vm.hostId) !== zones.get(candidate.id)
     return { ...candidate, problem, copies, isInOtherZone }
   })
-  return await withRules(store, vm, { capacities: candidates, vms, incoming })
+  return withVerdicts(candidates, verdicts)
 }
 
 /** Why a host cannot take a VM that runs, as text that follows its name. */
@@ -159,10 +148,11 @@ export async function chooseOtherHost(
 ): ReturnType<PlacementPort['otherHost']> {
   const refuse = (reason: string) => new ApiError('illegal_state', `"${vm.name}" cannot be migrated: ${reason}`)
   const { store } = cluster
+  const places = placesIn(store, batch)
   const named = hostId === undefined ? undefined : (await memberStore(store).get(hostId))?.member
   if (named?.isWitness) throw refuse(`${named.name} is a witness, and runs no VMs.`)
-  const copied = poolId === undefined ? [] : await localVolumes(store, vm)
-  const pool = copied.length > 0 && poolId !== undefined ? await placed(store, 'pools', poolId) : undefined
+  const copied = poolId === undefined ? [] : await localVolumes(places, vm)
+  const pool = copied.length > 0 && poolId !== undefined ? await places.of('pools', poolId) : undefined
   if (copied.length > 0 && pool === undefined && poolId !== undefined) throw refuse('there is no such pool.')
   /** A host that has the pool alone. */
   const onlyId = pool && !pool.config.shared ? pool.hostId : undefined
@@ -170,13 +160,13 @@ export async function chooseOtherHost(
     throw refuse(`the other host does not have the pool "${pool?.name}". Choose another pool.`)
   const target: Reference[] = pool?.config.shared ? [['pools', 'pool', poolId]] : []
   const references = [...except(volumesOf(vm), copied), ...target]
-  const bound = await boundBy(store, vm, copied)
+  const bound = await boundBy(places, vm, copied)
   if (bound !== undefined) throw refuse(bound)
   const lists = await surveyOf(cluster, { incoming, downIds }, batch)
   const views = lists.pools.filter(({ id }) => id === poolId)
   if (views.length > 0 && !views.some(view => takesSnapshots(vm, copied, view)))
     throw refuse(`its snapshots cannot be copied to the pool "${pool?.name}". Choose a pool that stores files.`)
-  const candidates = (await capacitiesFor(vm, [...references, ...othersOf(vm)], { store, lists })).filter(
+  const candidates = (await capacitiesFor(vm, [...references, ...othersOf(vm)], { places, lists })).filter(
     ({ id }) => (hostId ?? onlyId ?? id) === id && !downIds.includes(id),
   )
   if (candidates.length === 0)
@@ -202,10 +192,10 @@ export async function judgeOtherHosts(
   cluster: Cluster,
   batch?: Batch,
 ): Promise<MoveChoices> {
-  const { store } = cluster
-  const copied = await localVolumes(store, vm)
+  const places = placesIn(cluster.store, batch)
+  const copied = await localVolumes(places, vm)
   const references = [...except(volumesOf(vm), copied), ...othersOf(vm)]
-  const [bound, lists] = [await boundBy(store, vm, copied), await surveyOf(cluster, { incoming }, batch)]
+  const [bound, lists] = [await boundBy(places, vm, copied), await surveyOf(cluster, { incoming }, batch)]
   const usable = lists.pools.filter(pool => takesSnapshots(vm, copied, pool))
   const pools = [...new Map(usable.map(pool => [pool.id, pool])).values()].filter(
     ({ config, state }) => copied.length > 0 && !config.maintenance && state.phase !== 'deleting',
@@ -221,7 +211,7 @@ export async function judgeOtherHosts(
       ? reaches(id, poolId) && reaches(vm.hostId, poolId)
       : config.hostId === id && state.status === 'online'
   const { running, ...withoutState } = vm
-  const candidates = (await capacitiesFor(withoutState, references, { store, lists })).map(candidate => {
+  const candidates = (await capacitiesFor(withoutState, references, { places, lists })).map(candidate => {
     const poolIds = pools.filter(pool => takes(candidate.id, pool)).map(({ id }) => id)
     const problem = copied.length > 0 && poolIds.length === 0 ? 'has no pool that takes its disks' : null
     const host = hostOf(candidate.id)
@@ -229,16 +219,17 @@ export async function judgeOtherHosts(
     return { ...candidate, problem: candidate.problem ?? problem, poolIds, whileRunning }
   })
   const able = running ? candidates.filter(({ whileRunning }) => whileRunning === null) : []
-  const best = placeVm(needsOf(vm, lists), able, 'spread')
-  const placement = best.hostId === undefined ? placeVm(needsOf(vm, lists), candidates, 'spread') : best
+  const needs = needsOf(vm, lists)
+  const best = placeVm(needs, able, 'spread')
+  const placement = best.hostId === undefined ? placeVm(needs, candidates, 'spread') : best
   const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
-  const sources = await Promise.all(idsOf(copied).map(async id => (await placed(store, 'volumes', id))?.config.poolId))
-  const images = await Promise.all(imagesOf(vm.config).map(async id => ({ id, at: await neededImages(store, [id]) })))
+  const sources = await Promise.all(idsOf(copied).map(async id => (await places.of('volumes', id))?.config.poolId))
+  const images = await Promise.all(imagesOf(vm.config).map(async id => ({ id, at: await places.images([id]) })))
   return {
     bound: bound === undefined ? null : sentence(bound),
     hosts: candidates.map(candidate => {
       const { id, name, poolIds, whileRunning } = candidate
-      const reason = whyNotOn(candidate, needsOf(vm, lists))
+      const reason = whyNotOn(candidate, needs)
       const [problem, liveProblem] = [reason, reason ?? whileRunning].map(text => (text ? `${name} ${text}.` : null))
       const missing = images.filter(({ at }) => imagesMissingOn(hostOf(id), at, lists.hosts).copies > 0)
       const copiedImages = missing.length > 0 && { copiedImageIds: missing.map(image => image.id) }

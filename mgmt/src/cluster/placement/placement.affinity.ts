@@ -23,44 +23,41 @@ function withMigrations(vms: readonly LocatedVm[], incoming: readonly IncomingVm
   })
 }
 
-/** The verdict of the affinity rules on each host for a VM; undefined when no rule applies to it. */
-export async function verdictsFor(
-  store: Store,
-  vm: Candidate,
-  lists: () => Promise<{ vms: readonly Vm[]; incoming: readonly IncomingVm[] }>,
-): Promise<((hostId: string) => Verdict) | undefined> {
+type Verdicts = (hostId: string) => Verdict
+
+/**
+ * Reads the affinity rules, and the VMs that they concern, once. The result gives the verdict on each host for a VM;
+ * undefined when no rule applies to it, and then it reads no list.
+ */
+export async function affinityOf(store: Store, views: () => Promise<readonly Vm[]>) {
   const all = await currentRules(store)
-  const rules = all.filter(rule => concerns(rule, vm))
-  if (rules.length === 0) return undefined
-  const { vms: views, incoming } = await lists()
-  const vms = withMigrations(await locatedVms(store, views), incoming)
-  return hostId => {
-    const verdict = judgeHost(vm, hostId, rules, vms)
-    // No refusal: if no host suits them all, one of them running is better than none.
-    return { ...verdict, broken: verdict.broken + leftBehind(vm, hostId, all, vms) }
+  const locate = async () => (await locatedVms(store, await views())).filter(vm => all.some(rule => concerns(rule, vm)))
+  let located: Promise<LocatedVm[]> | undefined
+
+  return async (vm: Candidate, incoming: () => Promise<readonly IncomingVm[]>): Promise<Verdicts | undefined> => {
+    const rules = all.filter(rule => concerns(rule, vm))
+    if (rules.length === 0) return undefined
+    located ??= locate()
+    const vms = withMigrations(await located, await incoming())
+    return hostId => {
+      const verdict = judgeHost(vm, hostId, rules, vms)
+      // No refusal: if no host suits them all, one of them running is better than none.
+      return { ...verdict, broken: verdict.broken + leftBehind(vm, hostId, all, vms) }
+    }
   }
 }
 
-export const candidate = ({ id, hostId, projectId, config }: MovingVm): Candidate => ({
+export const asCandidate = ({ id, hostId, projectId, config }: MovingVm): Candidate => ({
   id,
   hostId,
   projectId,
   tags: config.tags,
 })
 
-/** Adds the verdict of the affinity rules to each host. */
-export async function withRules(
-  store: Store,
-  vm: Candidate | MovingVm,
-  {
-    capacities,
-    ...lists
-  }: { capacities: readonly HostCapacity[]; vms: readonly Vm[]; incoming: readonly IncomingVm[] },
-): Promise<HostCapacity[]> {
-  const judge = await verdictsFor(store, 'config' in vm ? candidate(vm) : vm, async () => lists)
-  if (judge === undefined) return [...capacities]
+export function withVerdicts(capacities: HostCapacity[], verdicts: Verdicts | undefined): HostCapacity[] {
+  if (verdicts === undefined) return capacities
   return capacities.map(capacity => {
-    const { refusal, broken, later } = judge(capacity.id)
+    const { refusal, broken, later } = verdicts(capacity.id)
     return { ...capacity, problem: capacity.problem ?? refusal ?? null, broken: 2 * broken + later }
   })
 }

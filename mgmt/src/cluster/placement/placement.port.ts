@@ -126,7 +126,7 @@ export interface PlacementPort {
   /** A volume or network of a VM that no other host has, as text that follows "because". */
   whyOnlyOnItsHost(vm: MovingVm): Promise<string | undefined>
   /** The volumes, images and networks of a VM and its snapshots that only its host has. */
-  localResources(vm: MovingVm): Promise<ResourceRef[]>
+  localResources(vm: MovingVm, batch?: Batch): Promise<ResourceRef[]>
   /** The name of an image, unless it is in a shared pool. */
   localImageName(imageId: string): Promise<string | undefined>
   /** The name of a member that reaches this host; its own if the local host does. Undefined when none does. */

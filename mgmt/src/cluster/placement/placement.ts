@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { projectIdOf } from '../../core/api/project-id.ts'
 import { idsByName, readKind } from '../../core/kinds/kind-reader.ts'
@@ -15,18 +14,17 @@ import { isPoolAvailableIn } from '../../model/projects/sharing.rules.ts'
 import { sizeOnHost } from '../../model/resource-pools/held-size.rules.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
 import type { Vm } from '../../model/vms/vm.schema.ts'
-import { networkKind } from '../../network/network.kind.ts'
 import { poolForProtectedVm } from '../../storage/pools/default-pool.rules.ts'
-import { imageKind, poolKind, volumeKind } from '../../storage/storage.kind.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { failoverStore } from '../failover/failover.store.ts'
 import type { Choice } from '../peers/chosen.ts'
 import type { Others } from '../peers/others.ts'
-import { withRules } from './placement.affinity.ts'
-import { imagesMissingOn, neededImages } from './placement.images.ts'
-import { judgeReservations } from './placement.resource-pools.ts'
+import { affinityOf, withVerdicts } from './placement.affinity.ts'
+import { imagesMissingOn } from './placement.images.ts'
+import { reservationsOf } from './placement.resource-pools.ts'
 import { HOST_PROBLEMS, type HostCapacity, type Needs, placeVm, whyNotOn } from './placement.rules.ts'
 import type { PlacementPreview, PlacementQuery } from './placement.schema.ts'
+import { hostsOfVolumes, onOneHost, placesIn, type Reference, unreachablePools } from './places.ts'
 import { withIncoming } from './reservation.rules.ts'
 import { reservedVms } from './reservations.ts'
 
@@ -99,75 +97,6 @@ export function allHosts(own: OwnLists, others: () => Pick<Others, 'list'> | und
   }
 }
 
-/** Where a resource is, and what makes it available on other hosts. */
-interface Placed {
-  readonly name: string
-  readonly hostId: string
-  readonly config: {
-    readonly shared?: boolean | undefined
-    readonly poolId?: string
-    readonly network?: { readonly type: string }
-    readonly source?: { readonly type: string } | undefined
-  }
-}
-
-const PLACED = { pools: poolKind, volumes: volumeKind, images: imageKind, networks: networkKind }
-
-export const placed = (store: Store, kind: keyof typeof PLACED, id: string): Promise<Placed | undefined> =>
-  readKind<Placed['config'], 'owner'>(store, PLACED[kind]).get(id)
-
-/** Something that a VM refers to, with a name for the user. */
-export type Reference = [kind: keyof typeof PLACED, noun: string, id: string | null | undefined]
-
-/** The references that are available on only one host. */
-export async function onOneHost(
-  store: Store,
-  references: readonly Reference[],
-): Promise<(Needs['only'][number] & { resource: ResourceRef })[]> {
-  const found = references.map(async ([kind, noun, id]) => {
-    if (typeof id !== 'string') return []
-    const record = await placed(store, kind, id)
-    if (record === undefined) return []
-    const { name, hostId, config } = record
-    // A copy has a name of its own, which users do not see.
-    const [image] = kind === 'images' ? await neededImages(store, [id]) : []
-    const pool = config.poolId === undefined ? undefined : await placed(store, 'pools', config.poolId)
-    const isEverywhere = image?.isShared || config.shared || pool?.config.shared || config.network?.type === 'bridged'
-    const resource = { kind, id, name: image?.name ?? name }
-    return isEverywhere ? [] : [{ hostId, what: `the ${noun} "${resource.name}"`, resource }]
-  })
-  return (await Promise.all(found)).flat()
-}
-
-/** Only its own host can attach a volume, even in a shared pool. */
-async function hostsOfVolumes(
-  store: Store,
-  disks: readonly { volumeId?: string | undefined }[],
-): Promise<Needs['only']> {
-  const volumes = await Promise.all(
-    disks.flatMap(({ volumeId }) => (volumeId ? placed(store, 'volumes', volumeId) : [])),
-  )
-  return volumes.flatMap(volume => (volume ? { hostId: volume.hostId, what: `the volume "${volume.name}"` } : []))
-}
-
-/** The name of a referenced pool that a host cannot access, by host id. */
-export async function unreachablePools(
-  store: Store,
-  references: readonly Reference[],
-  pools: readonly Pool[],
-): Promise<Map<string, string>> {
-  const found = references.map(async ([kind, , id]) =>
-    kind === 'pools' ? id : id && (await placed(store, kind, id))?.config.poolId,
-  )
-  const needed = new Set(await Promise.all(found))
-  const views = pools.filter(({ id }) => needed.has(id))
-  return new Map(
-    views.flatMap(({ name, state: { hosts = [] } }) =>
-      hosts.filter(({ status }) => status === 'offline').map(({ hostId }) => [hostId, name] as const),
-    ),
-  )
-}
-
 /**
  * Why a host has no space for disks in pools that the request names, as text that follows its name. `sizes` are in GiB,
  * by pool; `diskGiB` is for the host's own pool, and may come on top.
@@ -223,7 +152,7 @@ const newDisksOf = ({ disks }: Wanted) => disks.filter(({ volumeId }) => volumeI
 /** The pool that the host of a new VM gives to the disks that name none; undefined for its own. */
 async function defaultPoolOf(wanted: Wanted, store: Store, pools: readonly Pool[]): Promise<string | undefined> {
   const [first] = wanted.disks
-  if (first?.volumeId !== undefined) return (await placed(store, 'volumes', first.volumeId))?.config.poolId
+  if (first?.volumeId !== undefined) return (await placesIn(store).of('volumes', first.volumeId))?.config.poolId
   if (first === undefined || first.poolId !== undefined || wanted.restartElsewhere === false) return first?.poolId
   if (!(await failoverStore(store).settings()).enabled) return undefined
   const project = await readKind(store, projectKind).get(projectIdOf(wanted))
@@ -240,15 +169,13 @@ async function judgeHosts(
   const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
   const defaultPoolId = await defaultPoolOf(wanted, store, pools)
   const newDisks = newDisksOf(wanted).map(({ poolId = defaultPoolId, sizeGiB }) => ({ poolId, sizeGiB }))
-  const images = await neededImages(
-    store,
-    imageIds.flatMap(id => id ?? []),
-  )
+  const places = placesIn(store)
+  const images = await places.images(imageIds.flatMap(id => id ?? []))
   const references: Reference[] = [
     ...newDisks.map(({ poolId }): Reference => ['pools', 'pool', poolId]),
     ...wanted.nics.map(({ networkId }): Reference => ['networks', 'network', networkId]),
   ]
-  const only = [...(await onOneHost(store, references)), ...(await hostsOfVolumes(store, wanted.disks))]
+  const only = [...(await onOneHost(places, references)), ...(await hostsOfVolumes(places, wanted.disks))]
 
   const sizes = new Map<string, number>()
   let diskGiB = 0
@@ -259,11 +186,11 @@ async function judgeHosts(
   const { cpus } = wanted
   const needs: Needs = { cpus, cpuLevel: neededCpuLevel(wanted), cpuLayout: wanted, ...chargeOf(wanted), diskGiB, only }
   const stored = imageIds.map((id): Reference => ['images', 'image', id])
-  const away = await unreachablePools(store, [...references, ...stored], pools)
+  const away = await unreachablePools(places, [...references, ...stored], pools)
   const incoming = await reservedVms(store, hosts)
   const current = capacitiesOf(hosts, vms, pools)
   const member = { projectId: wanted.projectId, config: wanted }
-  const whyReserved = await judgeReservations(store, member, { capacities: current, vms, incoming })
+  const whyReserved = (await reservationsOf(store, { capacities: current, vms, incoming })).judge(member)
   const capacities = current.map(capacity => {
     const host = hosts.find(({ id }) => id === capacity.id)
     const { copies, stuck } = imagesMissingOn(host, images, hosts)
@@ -278,10 +205,8 @@ async function judgeHosts(
       problem: capacity.problem ?? reason ?? whyNoSpace(capacity.id, { sizes, diskGiB }, pools) ?? null,
     }
   })
-  return {
-    needs,
-    judged: await withRules(store, { projectId: wanted.projectId, tags: wanted.tags }, { capacities, vms, incoming }),
-  }
+  const affinity = await affinityOf(store, async () => vms)
+  return { needs, judged: withVerdicts(capacities, await affinity(wanted, async () => incoming)) }
 }
 
 /** What `chooseForVm` would decide now. */

@@ -1,9 +1,9 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Store } from '../../core/store/store.ts'
 import { chooseOtherHost } from '../peers/other-host.ts'
-import { candidate, verdictsFor } from './placement.affinity.ts'
+import { affinityOf, asCandidate } from './placement.affinity.ts'
 import type { MovingVm, StartingVm } from './placement.port.ts'
-import { judgeReservations } from './placement.resource-pools.ts'
+import { reservationsOf } from './placement.resource-pools.ts'
 import { type AllHosts, capacitiesOf } from './placement.ts'
 import { reservedVms } from './reservations.ts'
 
@@ -17,8 +17,8 @@ export async function hostToStartOn(
   cluster: { store: Store; all: AllHosts },
 ): Promise<string | undefined> {
   const { store, all } = cluster
-  const lists = async () => ({ vms: await all.vms(), incoming: await reservedVms(store, await all.hosts()) })
-  const judge = await verdictsFor(store, candidate(vm), lists)
+  const affinity = await affinityOf(store, () => all.vms())
+  const judge = await affinity(asCandidate(vm), async () => await reservedVms(store, await all.hosts()))
   const here = judge?.(vm.hostId)
   if (judge === undefined || here === undefined || here.broken === 0) return undefined
   try {
@@ -45,5 +45,5 @@ export async function whyReserved(
   const incoming = [...(await reservedVms(store, hosts)), ...starting]
   const planned = others.filter(({ id }) => !vms.some(each => each.id === id))
   const capacities = capacitiesOf(hosts, vms, [])
-  return (await judgeReservations(store, vm, { capacities, vms, incoming, planned }))(vm.hostId)
+  return (await reservationsOf(store, { capacities, vms, incoming, planned })).judge(vm)(vm.hostId)
 }

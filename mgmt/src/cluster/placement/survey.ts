@@ -2,7 +2,9 @@ import type { Store } from '../../core/store/store.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import type { Vm } from '../../model/vms/vm.schema.ts'
 import { memberStore } from '../membership/member.store.ts'
+import { affinityOf } from './placement.affinity.ts'
 import type { Batch, IncomingVm } from './placement.port.ts'
+import { reservationsOf } from './placement.resource-pools.ts'
 import { type AllHosts, capacitiesOf } from './placement.ts'
 import { distinct, withIncoming } from './reservation.rules.ts'
 import { reservedVms } from './reservations.ts'
@@ -39,6 +41,8 @@ async function readSurvey({ store, all }: Cluster, { incoming: further, downIds 
   }
   let incoming: IncomingVm[] = []
   let loaded = capacities
+  const reservationsWith = (incoming: readonly IncomingVm[]) => reservationsOf(store, { capacities, vms, incoming })
+  const reservations = await reservationsWith([])
   const vmIds = new Set<string | undefined>()
   const add = (more: readonly IncomingVm[]) => {
     // A migration to a host that accepts no VMs will fail, and must not tie the other VMs of its affinity rules to it.
@@ -50,6 +54,7 @@ async function readSurvey({ store, all }: Cluster, { incoming: further, downIds 
       incoming.push(each)
       vmIds.add(each.vmId)
     }
+    reservations.arrive(arriving)
     if (isRepeated) incoming = distinct(incoming, undefined)
     loaded = isRepeated ? loadedWith(capacities, incoming) : loadedWith(loaded, arriving)
   }
@@ -58,23 +63,21 @@ async function readSurvey({ store, all }: Cluster, { incoming: further, downIds 
   let counted = 0
   return {
     hosts,
-    vms,
     pools,
     guestCpus,
     zones: await members.zones(),
     viewsOf,
-    /** Without the incoming VMs. */
-    capacities,
+    affinity: await affinityOf(store, async () => vms),
     /** Adds those that it has not counted yet. */
     count(planned: readonly IncomingVm[]): void {
       add(planned.slice(counted))
       counted = planned.length
     },
-    /** The incoming VMs but the one that is being placed, and the capacities with them. */
-    without(vmId: string | undefined) {
-      if (vmId === undefined || !vmIds.has(vmId)) return { incoming, loaded }
+    /** The incoming VMs but the one that is being placed, and the capacities and reservations with them. */
+    async without(vmId: string | undefined) {
+      if (vmId === undefined || !vmIds.has(vmId)) return { incoming, loaded, reservations }
       const others = distinct(incoming, vmId)
-      return { incoming: others, loaded: loadedWith(capacities, others) }
+      return { incoming: others, loaded: loadedWith(capacities, others), reservations: await reservationsWith(others) }
     },
   }
 }
@@ -86,9 +89,7 @@ const surveys = new WeakMap<Batch, Promise<Survey>>()
 
 /** Reads the cluster, unless an earlier choice of the batch has. */
 export async function surveyOf(cluster: Cluster, assumed: Assumed, batch: Batch = { planned: [] }): Promise<Survey> {
-  const reading = surveys.get(batch) ?? readSurvey(cluster, assumed)
-  surveys.set(batch, reading)
-  const survey = await reading
+  const survey = await surveys.getOrInsertComputed(batch, () => readSurvey(cluster, assumed))
   survey.count(batch.planned)
   return survey
 }

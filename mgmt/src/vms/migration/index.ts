@@ -78,7 +78,7 @@ export function createMigrationService(
       inFlight: inFlight(),
       batch,
       pools,
-      obstacles: await obstacles.ofMigration(vm, snapshots, pools),
+      obstacles: await obstacles.ofMigration(vm, snapshots, pools, batch),
     })
   }
   /** An evacuation waits for the task of a VM, so what that has begun is no obstacle. */

@@ -11,12 +11,11 @@ export function readingPoolsOnce(
   storage: Pick<StoragePort, 'layers' | 'bin' | 'describeVolume'>,
   batch: Batch = { planned: [] },
 ): Pick<StoragePort, 'layers'> {
-  const pools = readings.get(batch) ?? new Map()
-  readings.set(batch, pools)
+  const pools = readings.getOrInsert(batch, new Map())
   const clonesOf: Layers['clonesOf'] = async volumeId => {
     const poolId = storage.describeVolume(volumeId)?.poolId
-    if (!pools.has(poolId)) pools.set(poolId, storage.layers.list(volumeId))
-    return builtOn(await pools.get(poolId), volumeId).filter(id => !storage.bin.holds(id))
+    const layers = await pools.getOrInsertComputed(poolId, () => storage.layers.list(volumeId))
+    return builtOn(layers, volumeId).filter(id => !storage.bin.holds(id))
   }
   return { layers: { ...storage.layers, clonesOf } }
 }

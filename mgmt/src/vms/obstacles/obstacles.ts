@@ -1,4 +1,4 @@
-import type { PlacementPort } from '../../cluster/placement/placement.port.ts'
+import type { Batch, PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import { blocker, type Obstacle } from '../../core/api/obstacle.schema.ts'
 import { inSlices } from '../../core/lib/in-slices.ts'
@@ -21,6 +21,7 @@ export interface Obstacles {
     vm: StoredVm,
     snapshots: readonly StoredSnapshot[],
     pools: Pick<StoragePort, 'layers'>,
+    batch?: Batch,
   ): Promise<Obstacle[]>
   /** Reads only the store, so it is quick, and works while storage does not respond. */
   verdictOn(vm: StoredVm): Promise<Verdict>
@@ -45,9 +46,9 @@ export function createObstacles(
   const { core, records, observer, powerOf } = context
   const { storage } = context.tools
 
-  const ofMigration: Obstacles['ofMigration'] = async (vm, snapshots, pools) => {
+  const ofMigration: Obstacles['ofMigration'] = async (vm, snapshots, pools, batch) => {
     const power = powerOf(vm)
-    const local = await parts.placement.localResources(toMove(vm, snapshots))
+    const local = await parts.placement.localResources(toMove(vm, snapshots), batch)
     const volumeIds = local.flatMap(({ kind, id }) => (kind === 'volumes' ? id : []))
     const observed = power === 'running' ? observer.get(vm.id) : undefined
     const why = observed && whyNotWhileRunning(observed)
