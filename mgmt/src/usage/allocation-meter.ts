@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { inSlices } from '../core/lib/in-slices.ts'
 import { inTurns } from '../core/lib/in-turn.ts'
 import { allocations } from '../core/quotas/allocations.ts'
 import { sumOf } from '../core/quotas/quota.rules.ts'
@@ -11,7 +12,8 @@ type Open = Omit<Reading, 'to'>
 async function heldNow(store: Store): Promise<Map<string, Open>> {
   const all = await allocations(store, ['storageGiB', 'snapshots', 'addresses'])
   const found = new Map<string, Open>()
-  for (const [key, parts] of Map.groupBy(all, ({ id, projectId }) => `${id} ${projectId}`)) {
+  const byResource = Map.groupBy(all, ({ id, projectId }) => `${id} ${projectId}`)
+  for await (const [key, parts] of inSlices(byResource, 2_000)) {
     const { storageGiB: storage, snapshots, addresses } = sumOf(parts.map(({ amounts }) => amounts))
     const [first] = parts
     if (first === undefined || storage + snapshots + addresses === 0) continue

@@ -22,22 +22,28 @@ const metered = (of: (item: keyof Metered) => number): Metered => ({
 
 export const monthOf = (time: number): string => new Date(time).toISOString().slice(0, 7)
 
+function monthAround(time: number) {
+  const [year, month] = [new Date(time).getUTCFullYear(), new Date(time).getUTCMonth()]
+  return { name: monthOf(time), start: Date.UTC(year, month), end: Date.UTC(year, month + 1) }
+}
+
 /** The quantities in the part of the readings after `since`, by month and project. */
 export function quantitiesOf(readings: readonly Reading[], since: number): Map<string, Map<string, Metered>> {
   const months = new Map<string, Map<string, Metered>>()
+  // Nearly all of thousands of readings lie in one month.
+  let month = monthAround(since)
   for (const { projectId, from, to, held } of readings) {
     for (let at = Math.max(from, since); at < to;) {
-      const [year, month] = [new Date(at).getUTCFullYear(), new Date(at).getUTCMonth()]
-      const [start, end] = [Date.UTC(year, month), Date.UTC(year, month + 1)]
+      if (at < month.start || at >= month.end) month = monthAround(at)
+      const { name, start, end } = month
       const ms = Math.min(to, end) - at
-      const projects = months.get(monthOf(at)) ?? new Map<string, Metered>()
+      const projects = months.getOrInsertComputed(name, () => new Map())
       const before = projects.get(projectId)
       const unitMs = (item: keyof Metered) => (item === 'cpu' || item === 'memory' ? HOUR_MS : end - start)
       projects.set(
         projectId,
         metered(item => (before?.[item] ?? 0) + ((held[item] ?? 0) * ms) / unitMs(item)),
       )
-      months.set(monthOf(at), projects)
       at = end
     }
   }
