@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { testApp } from '../../testing/app.ts'
 
 let app: Awaited<ReturnType<typeof testApp>>
@@ -45,6 +45,18 @@ it('names the linked clones and snapshots of a VM before it is deleted, and on t
   expect((await send('GET', 'vms/gold-clone-1/relations')).cloneSources[0]).toMatchObject({ id: volumeId })
   for (const { name } of linkedClones) await run('DELETE', `vms/${name}`)
   expect(await state()).not.toHaveProperty('linkedClones')
+})
+
+it('reads the whole pool only for a VM that can have linked clones', async () => {
+  await run('POST', 'vms', { name: 'plain', disks: [{ sizeGiB: 1 }] })
+  const readsPool = async () => {
+    using list = vi.spyOn(app.deps.features.storage.service.layers, 'list')
+    expect(await send('GET', 'vms/plain/relations')).toMatchObject({ linkedClones: [], problem: null })
+    return list.mock.calls.some(([, from]) => from === undefined)
+  }
+  expect(await readsPool()).toBe(false)
+  await run('POST', 'vms/plain/snapshots', { name: 'first' })
+  expect(await readsPool()).toBe(true)
 })
 
 it('deletes a template while its clones are still being deleted', async () => {

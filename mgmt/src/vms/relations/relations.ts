@@ -55,11 +55,20 @@ export function createRelations(
     ]
   }
 
+  /** Linked clones are based on files that a snapshot has frozen. Only with such a file is the whole pool worth reading. */
+  const layersAround = async (volumeIds: readonly string[]) => {
+    const [volumeId = ''] = volumeIds
+    const current = await Promise.all(volumeIds.map(async id => (await tools.storage.volumeForVm(id)).path))
+    const chains = await tools.storage.layers.list(volumeId, current)
+    const hasFrozen = chains.some(layer => volumeIds.includes(layer.volumeId) && !current.includes(layer.path))
+    return hasFrozen ? await tools.storage.layers.list(volumeId) : chains
+  }
+
   const service: RelationService = {
     async of(id) {
       const own = require(id).config.disks.map(({ volumeId }) => volumeId)
-      const byPool = new Map(own.map(volumeId => [tools.storage.describeVolume(volumeId)?.poolId, volumeId]))
-      const lists = [...byPool.values()].map(volumeId => tools.storage.layers.list(volumeId).catch(emptyIfNotFound))
+      const byPool = Map.groupBy(own, volumeId => tools.storage.describeVolume(volumeId)?.poolId)
+      const lists = [...byPool.values()].map(volumeIds => layersAround(volumeIds).catch(emptyIfNotFound))
       const read = await Promise.allSettled(lists)
       const layers = read.flatMap(each => (each.status === 'fulfilled' ? each.value : []))
       const others = (related: typeof builtOn) =>
