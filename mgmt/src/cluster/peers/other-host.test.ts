@@ -256,7 +256,8 @@ test('a batch reads pools, rules and reservations once, and counts its own choic
   // Each VM has two CPUs. The first five have reserved them, and the others are kept apart.
   const vms = Array.from({ length: 8 }, (_, index) => {
     const vm = runningVm(index, alpha)
-    return { ...vm, config: { ...vm.config, ...(index < 5 ? { resourcePoolId } : { tags: ['db'] }) } }
+    const disks = vm.config.disks.map(disk => ({ ...disk, bus: 'virtio' as const }))
+    return { ...vm, config: { ...vm.config, disks, nics: [], ...(index < 5 ? { resourcePoolId } : { tags: ['db'] }) } }
   })
   const put = (kind: string, id: string, config: object) =>
     ({ op: 'put', key: recordKey(kind, id), value: storedValue(kind, kind, alpha, config) }) as const
