@@ -110,9 +110,11 @@ export async function runSequences(seeds: readonly number[]): Promise<Map<string
   const failOverIfReady = async (sequence: (typeof sequences)[number], site: TestSite, plan: RecoveryPlan) => {
     const { name, random, trace } = sequence
     if (plan.state.vms.some(vm => vm.status !== 'ready' || vm.problem !== undefined)) return
-    // Only a planned failover needs a source that still replicates.
-    const source = await (site === hq ? dr : hq).api.send('GET', `/replications/${plan.state.vms[0]?.id}`)
-    const type = source.statusCode === 200 && random.oneIn(2) ? 'planned' : 'unplanned'
+    // Only a planned failover needs a source that still replicates, and not to a site that it has removed.
+    const other = site === hq ? dr : hq
+    const source = await other.api.send('GET', `/replications/${plan.state.vms[0]?.id}`)
+    const replicates = source.statusCode === 200 && source.json().config.siteId === linkOf(other)?.id
+    const type = replicates && random.oneIn(2) ? 'planned' : 'unplanned'
     trace.push(`the plan at ${site === hq ? 'hq' : 'dr'} is ready; ${type} failover`)
     const failure = await attempt(site, 'POST', `/recovery-plans/${plan.id}/actions/fail-over`, { type })
     expect(failure, told(sequence)).toBeUndefined()
