@@ -28,6 +28,8 @@ import {
 import type { HolderStore } from './holder.store.ts'
 
 const ASK_MS = 5_000
+/** A silent site is overruled, so one that is only busy gets longer than its link needs to notice silence. */
+const CONNECTED_MS = 30_000
 /** Shorter, so that a site which cannot disconnect its VM is not taken for a silent one. */
 const ENFORCE_MS = 3_000
 const REVIEW_MS = 30_000
@@ -50,8 +52,9 @@ export function createExchange(context: PlanContext, store: HolderStore, copies:
     operation: SiteOperation<Request, Response>,
     request: Request,
   ) => {
+    const timeoutMs = sites.find(siteId)?.state.status === 'connected' ? CONNECTED_MS : ASK_MS
     const response = await sites
-      .call(siteId, operation, request, { timeoutMs: ASK_MS, signal: workers.signal })
+      .call(siteId, operation, request, { timeoutMs, signal: workers.signal })
       .catch(error =>
         error instanceof ApiError && error.message.includes(`support ${operation.name}`) ? null : undefined,
       )

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ApiError } from '../../../core/api/errors.ts'
 import { newId } from '../../../core/lib/id.ts'
@@ -76,6 +77,8 @@ describe('one site runs a VM', () => {
     const { accepts } = (await dr.api.get(`/sites/${siteId}`)).config
     await dr.api.send('PATCH', `/sites/${siteId}`, { accepts: { ...accepts, role: null } })
     onTestFinished(async () => void (await dr.api.send('PATCH', `/sites/${siteId}`, { accepts })))
+    // A site that is slow to say so is not silent.
+    vi.spyOn(dr.deps.features.vms.recoverable, 'isOffNow').mockImplementationOnce(() => delay(7_000, false))
     expect(await refusal(hq, '/vms/both/actions/allow-starts')).toContain('still running at dr')
     await cut()
     await post(hq, '/vms/both/actions/allow-starts')
