@@ -256,8 +256,7 @@ test('a batch reads pools, rules and reservations once, and counts its own choic
   // Each VM has two CPUs. The first five have reserved them, and the others are kept apart.
   const vms = Array.from({ length: 8 }, (_, index) => {
     const vm = runningVm(index, alpha)
-    const disks = vm.config.disks.map(disk => ({ ...disk, bus: 'virtio' as const }))
-    return { ...vm, config: { ...vm.config, disks, nics: [], ...(index < 5 ? { resourcePoolId } : { tags: ['db'] }) } }
+    return { ...vm, config: { ...vm.config, ...(index < 5 ? { resourcePoolId } : { tags: ['db'] }) } }
   })
   const put = (kind: string, id: string, config: object) =>
     ({ op: 'put', key: recordKey(kind, id), value: storedValue(kind, kind, alpha, config) }) as const
@@ -281,7 +280,8 @@ test('a batch reads pools, rules and reservations once, and counts its own choic
   const batch: Batch = { planned: [] }
   const targets = []
   for (const { id, name, config } of vms) {
-    const { bestId, hosts } = await judgeOtherHosts({ id, name, config, hostId: alpha }, [], cluster, batch)
+    const moving = { id, name, config, hostId: alpha } as MovingVm
+    const { bestId, hosts } = await judgeOtherHosts(moving, [], cluster, batch)
     if (bestId !== null) batch.planned.push({ vmId: id, hostId: bestId, cpus: 2, memoryMiB: 2048 })
     targets.push(hosts.find(host => host.id === bestId)?.name ?? hosts[0]?.problem)
   }
