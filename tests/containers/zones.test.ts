@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, expect, it } from 'vitest'
 import type { Zone } from '../../mgmt/src/cluster/zones/zone.schema.ts'
 import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
@@ -85,7 +86,17 @@ onContainers('two zones and a witness', { name: 'zones', tolerated }, hosts => {
     web = await vms.create('web', HOST_NAME)
     const local = await vms.createLocal('local', HOST_NAME)
     const pid = await processOf(hosts.first, local)
+    using serial = await vms.consoleOf(web)
+    const webPid = await processOf(hosts.first, web)
     await losePool(hosts.first)
+    // QEMU keeps its files open, so the guest only counts as cut off once it writes no more.
+    const isOffline = async () => (await pool()).state.hosts?.some(({ status }) => status === 'offline')
+    await until('the pool is offline', isOffline, soon)
+    for (let round = 0; round < 20; round++) {
+      await serial.command('write web was here', /stored/, BUSY_MS)
+      await delay(2_000)
+    }
+    expect(await processOf(hosts.first, web)).toBe(webPid)
     await expectRestart('lost pool', [hosts.machineOf(BRAVO)])
     await untilProtectedIn('bravo')
     expect([await processOf(hosts.first, local), hosts.first.resets]).toEqual([pid, []])

@@ -107,6 +107,10 @@ export class ProtectedVms {
     await until(`${vm.name} is protected on ${hostName}`, isProtected, soon)
   }
 
+  consoleOf(vm: Vm) {
+    return guestConsole(this.context, vm)
+  }
+
   async expectData(vm: Vm, api = this.hosts.api): Promise<void> {
     using serial = await guestConsole(Object.assign(this.context, { api }), vm)
     expect((await serial.command('read', /note=(.*)[\r\n]/, BUSY_MS))[1]).toContain(`${vm.name} was here`)

@@ -373,6 +373,8 @@ export interface VmDriver extends RunningMoves {
   restoreFirmware(id: string, from: FirmwareFiles): Promise<void>
   /** One sample per running VM. A VM that `isCutOff` from its storage has only the values that the host counts. */
   samples(isCutOff?: (id: string) => boolean): Promise<VmSample[]>
+  /** How many writes have reached these disks of a running VM. It touches no storage. Undefined while QEMU is blocked. */
+  completedWrites(id: string, diskIds: readonly string[]): Promise<number | undefined>
   /**
    * Raw byte streams: `vnc` uses the RFB protocol, `serial` is the first serial port. Throws `illegal_state` when off.
    */

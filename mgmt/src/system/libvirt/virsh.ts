@@ -214,6 +214,12 @@ export class Virsh {
     }
   }
 
+  /** QEMU's reply to `query-blockstats`. Unlike `stats`, it measures no file, so QEMU does not wait for a lost pool. */
+  async blockStats(domain: string): Promise<unknown> {
+    const args = [domain, '{"execute":"query-blockstats"}']
+    return JSON.parse(await this.#query({ name: 'qemu-monitor-command', args }, HUNG_MS))
+  }
+
   /** Adds the device described by `xml` to the running domain. */
   async attachDevice(domain: string, xml: string): Promise<void> {
     await this.withFile(xml, file => this.#run({ name: 'attach-device', options: ['--live'], args: [domain, file] }))

@@ -49,6 +49,8 @@ export interface FailoverPort {
 export interface LostStoragePort {
   /** Whether a VM is known to be off, without a task that could start it or write to its disks. */
   isIdle(vmId: string): boolean
+  /** How many writes of a running VM a pool has completed. Undefined when its QEMU does not tell; never rejects. */
+  completedWrites(vmId: string, poolId: string): Promise<number | undefined>
   /** Live migrates a VM to any other host. Rejects with the reason when that fails. */
   evacuate(vmId: string): Promise<void>
 }

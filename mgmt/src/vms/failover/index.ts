@@ -115,6 +115,16 @@ export function createVmFailover(
 
     isIdle: vmId => observer.known && isOff(observer.get(vmId)) && !core.tasks.isLocked(vmId),
 
+    async completedWrites(vmId, poolId) {
+      const isInPool = ({ volumeId }: { volumeId: string }) =>
+        context.tools.storage.describeVolume(volumeId)?.poolId === poolId
+      const diskIds = (records.find(vmId)?.config.disks ?? []).filter(isInPool).map(({ id }) => id)
+      return await context.driver.completedWrites(vmId, diskIds).catch(error => {
+        core.log.warn({ err: error, vm: vmId }, 'a VM does not tell whether it still reaches its pool')
+        return undefined
+      })
+    },
+
     async evacuate(vmId) {
       const task = await parts.liveMigrate(vmId, 'Its host has lost a shared pool, and has to be reset.')
       const { status, error } = await core.tasks.wait(task.id, core.workers.signal)

@@ -36,6 +36,7 @@ import { adjustLive } from './live-changes.ts'
 import { runningMoves } from './live-migration.ts'
 import { changeMedia } from './media.ts'
 import { agentError, asApiError, powerOf } from './messages.ts'
+import { completedWrites } from './completed-writes.ts'
 import { oomKills } from './oom-kills.ts'
 import { checkPciDevices } from './pci.ts'
 import { libvirtSamples } from './samples.ts'
@@ -91,6 +92,7 @@ class LibvirtDriver implements VmDriver {
   readonly openChannel: VmDriver['openChannel']
   readonly endExpecting: VmDriver['endExpecting']
   readonly samples: VmDriver['samples']
+  readonly completedWrites: VmDriver['completedWrites']
   /** Ids by name as last read: the events of libvirt identify domains by name. */
   readonly #ids = new Map<string, string>()
   readonly #running = runningDomains()
@@ -136,6 +138,10 @@ class LibvirtDriver implements VmDriver {
       kills.sample()
       return counters(this.#running())
     })
+    this.completedWrites = async (id, diskIds) => {
+      const [kernel] = counters(this.#running().filter(domain => domain.id === id)).values()
+      return kernel?.isBlocked === false ? completedWrites(await virsh.blockStats(id), diskIds) : undefined
+    }
   }
 
   async close(): Promise<void> {

@@ -305,6 +305,8 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
       resident = new Map(samples.map(each => [each.id, each.residentMiB ?? 0]))
       return samples
     },
+    // The load of simulated guests reaches no pool.
+    completedWrites: async () => 0,
     async openConsole(id, which, signal) {
       const vm = requireRunning(id)
       const either = AbortSignal.any([signal, vm.consoles.signal, closing.signal])

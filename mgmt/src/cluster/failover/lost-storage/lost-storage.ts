@@ -61,7 +61,9 @@ export function createLostStorage(parts: LostStorageParts): LostStorage {
     when: () => isReleasing || losses.has(hostId) || hasOfflinePool(),
     async run({ again }) {
       isReleasing = true
-      isReleasing = await release()
+      // One more round follows the return of a pool, and forgets what was counted during its outage.
+      const wasOffline = hasOfflinePool()
+      isReleasing = (await release()) || wasOffline
       if (isReleasing) again(times.renewMs / 2)
     },
   })

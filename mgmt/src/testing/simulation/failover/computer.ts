@@ -51,8 +51,8 @@ export function createStorage(fail: (problem: string) => void) {
 }
 export type Storage = ReturnType<typeof createStorage>
 
-/** Writes to a lost pool wait for it, as with NFS and Ceph, or fail, as on a disk without paths. */
-export type PoolFault = 'blocks' | 'fails'
+/** Writes to a lost pool wait for it, as with NFS and Ceph, or fail, as on a disk without paths, or only its check fails. */
+export type PoolFault = 'blocks' | 'fails' | 'seems-lost'
 
 /** The files of the guard, which a reboot deletes. */
 interface RunFiles {
@@ -101,6 +101,8 @@ export class Computer implements Machine {
   onVmChange: () => void = () => {}
   onPoolChange: () => void = () => {}
   readonly lostPools = new Map<string, PoolFault>()
+  /** Since when each pool has completed no write. */
+  readonly stalledAt = new Map<string, number>()
   /** Its Ceph clients, by VM. */
   readonly clients = new Map<string, string>()
   private bootedAt = 0
@@ -159,6 +161,8 @@ export class Computer implements Machine {
   setPoolFault(poolId: string, fault: PoolFault | undefined): void {
     if (fault === undefined) this.lostPools.delete(poolId)
     else this.lostPools.set(poolId, fault)
+    if (fault === undefined || fault === 'seems-lost') this.stalledAt.delete(poolId)
+    else this.stalledAt.getOrInsert(poolId, performance.now())
     for (const qemu of this.processes.filter(({ vmId }) => poolOf(vmId) === poolId))
       qemu.hasPendingWrites = fault === 'blocks' && (qemu.hasPendingWrites || this.writes(qemu))
     this.onPoolChange()

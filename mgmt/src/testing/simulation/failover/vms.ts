@@ -124,6 +124,7 @@ export function simulatedVms(parts: {
       await Promise.all(ids.filter(id => own.includes(id)).map(start))
     },
     isIdle: vmId => computer.processOf(vmId) === undefined && !busy.has(vmId),
+    completedWrites: async (_, poolId) => computer.stalledAt.get(poolId) ?? performance.now(),
     evacuate: () => Promise.reject(new Error('live migration is not simulated')),
     previewTakeOver: async ids =>
       ids.map(id => ({

@@ -38,6 +38,27 @@ export const ZONE_SCENARIOS: Record<string, Scenario> = {
         assert.equal(stored(keyOf(lossRecord, id)) ?? stored(keyOf(offerRecord, id)), null)
     },
   },
+  'a VM stays for as long as a pool that seems lost completes its writes': {
+    async run(scene) {
+      const { host, vm, until, allWork, pass } = scene
+      host.setPoolFault(POOL_ID, 'seems-lost')
+      await pass(180_000)
+      assertUntouched(scene)
+      host.setPoolFault(POOL_ID, 'fails')
+      await until('all VMs work', allWork, 90_000)
+      assert.ok(endedIn(scene).includes(vm))
+    },
+  },
+  'the writes since a pool last seemed lost do not delay a failover': {
+    async run({ host, until, allWork, pass }) {
+      host.setPoolFault(POOL_ID, 'seems-lost')
+      await pass(60_000)
+      host.setPoolFault(POOL_ID, undefined)
+      await pass(60_000)
+      host.setPoolFault(POOL_ID, 'fails')
+      await until('all VMs work', allWork, 45_000)
+    },
+  },
   'a short loss of a pool costs no VM': {
     async run(scene) {
       scene.host.setStorageCut(true)
