@@ -20,7 +20,10 @@ const DESCRIBE_MS = 120_000
 
 type Filter = Partial<Record<'vmId' | 'backupTargetId' | 'backupJobId', string | undefined>>
 
-const byTime = ({ time, backupTargetId, id }: Backup) => `${time} ${backupTargetId} ${id}`
+/** Each page compares the keys of all backups, which the catalog keeps. */
+const keys = new WeakMap<Backup, string>()
+const byTime = (backup: Backup) =>
+  keys.getOrInsertComputed(backup, ({ time, backupTargetId, id }) => `${time} ${backupTargetId} ${id}`)
 
 export type BackupService = ReturnType<typeof createBackupService>
 

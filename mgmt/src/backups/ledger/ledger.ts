@@ -71,7 +71,7 @@ export function createLedger(core: Core, store: BackupStore, ports: Pick<Ports, 
       if (current.drive === status.drive && missing !== (current.missing ?? null))
         await store.noteStatus(targetId, { missing })
     }
-    return { status, entries, change, changeAll: (each: Change) => change([], each, { andOthers: true }) }
+    return { status, entries, change, pages, changeAll: (each: Change) => change([], each, { andOthers: true }) }
   }
 
   /** Hosts that shared a repository before they formed a cluster have each brought a target for it. */
@@ -154,8 +154,9 @@ export function createLedger(core: Core, store: BackupStore, ports: Pick<Ports, 
 
     async withConditions(targetId: string, backups: readonly Backup[]): Promise<Backup[]> {
       const ledger = await open(targetId)
-      const ids = new Set(backups.map(({ id }) => id))
-      const entries = new Map((await ledger.entries(({ id }) => ids.has(id))).map(entry => [entry.id, entry]))
+      const vmIds = new Set(backups.map(({ vmId }) => vmId))
+      const pages = (await ledger.pages()).filter(({ vmId }) => vmIds.has(vmId))
+      const entries = new Map(pages.flatMap(page => page.backups).map(entry => [entry.id, entry]))
       const readSince = allReadSince(ledger.status.partsReadAt)
       return await mapInSlices(backups, 2_000, backup => {
         const entry = entries.get(backup.id)
