@@ -46,10 +46,10 @@ export function ruleIssue(config: AlertRuleConfig): { path: string; message: str
   return undefined
 }
 
-/** The averages of the series of a host or VM. */
-export function loadReadings({ series }: Metrics, memoryBytes: number): Readings {
-  const all = Object.entries(namedSeries(series, memoryBytes))
-  return Object.fromEntries(all.map(([name, values]) => [name, average(values)]))
+/** The averages of these series of a host or VM. */
+export function loadReadings({ series }: Metrics, memoryBytes: number, metrics: readonly MetricName[]): Readings {
+  const all = namedSeries(series, memoryBytes)
+  return Object.fromEntries(metrics.map(name => [name, average(all[name] ?? [])]))
 }
 
 export function guestReadings(health: GuestHealth | undefined): Readings {

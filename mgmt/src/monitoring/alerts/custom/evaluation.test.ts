@@ -11,7 +11,7 @@ const vm: Watched = {
   id: '1',
   name: 'db-1',
   tags: ['DB'],
-  read: () => loadReadings({ timestamps: [], series }, GIB),
+  read: metrics => loadReadings({ timestamps: [], series }, GIB, metrics),
 }
 
 function problems(fields: object, watched = vm) {

@@ -25,7 +25,12 @@ const pools = async (port: MonitoringPort, shared: boolean): Promise<Watched[]> 
 
 export const hostRules = ({ id, name, state }: Host, port: MonitoringPort): Source =>
   source(port, async () => [
-    { kind: 'hosts', id, name, read: () => loadReadings(port.load(id, AVERAGE_SECONDS), state.memoryBytes) },
+    {
+      kind: 'hosts',
+      id,
+      name,
+      read: metrics => loadReadings(port.load(id, AVERAGE_SECONDS), state.memoryBytes, metrics),
+    },
   ])
 
 export const vmRules = (port: MonitoringPort): Source =>
@@ -38,7 +43,7 @@ export const vmRules = (port: MonitoringPort): Source =>
       tags: config.tags,
       read(metrics) {
         const recent = metrics.includes('pressurePercent') ? port.vmRecentLoad(id) : undefined
-        const readings = loadReadings(port.vmLoad(id, AVERAGE_SECONDS), config.memoryMiB * 1024 ** 2)
+        const readings = loadReadings(port.vmLoad(id, AVERAGE_SECONDS), config.memoryMiB * 1024 ** 2, metrics)
         return { ...readings, ...guestReadings(state.guest), pressurePercent: recent && pressureOf(config, recent) }
       },
     })),
