@@ -14,6 +14,8 @@ const RUNS = sized(3, 1)
 /** Until the work that follows a start has ended, and the load of the last minute is in memory. */
 const SETTLE_MS = sized(70_000, 0)
 const IDLE_MS = sized(60_000, 100)
+/** For the figure with a goal. Some background work is this rare, and V8 is still compiling the rest in the first minutes. */
+const IDLE_CPU_MS = sized(300_000, 100)
 /** An operation that takes this long is not repeated. */
 const ONCE_MS = 3_000
 /** Less CPU time is too little for a ratio. */
@@ -29,10 +31,10 @@ interface Walked {
   idle: { percent: number; stallMs: number }
 }
 
-async function idleOf({ service }: Estate): Promise<Walked['idle']> {
+async function idleOf({ service, vms }: Estate): Promise<Walked['idle']> {
   await delay(SETTLE_MS)
   const [began, before] = [performance.now(), cpuMicroseconds(service.pid)]
-  await delay(IDLE_MS)
+  await delay(vms === SMALL ? IDLE_CPU_MS : IDLE_MS)
   const percent = (cpuMicroseconds(service.pid) - before) / (performance.now() - began) / 10
   // Watching the event loop costs CPU time, so it has a window of its own.
   return { percent, stallMs: (await costOf(service, () => delay(IDLE_MS))).stallMs }
