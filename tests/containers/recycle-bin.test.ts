@@ -83,7 +83,7 @@ function terraformStage(context: StageContext): void {
         await tofu.destroy()
       }
       const lqx = await lqxOn(context.machine)
-      expect(await lqx('recycle-bin list')).toMatch(/ web +vm /)
+      expect(await lqx('recycle-bin list')).toMatch(/\tweb\tvm\t/)
     })
   })
 }

@@ -30,8 +30,9 @@ export function copiesStage(site: Site): void {
   })
 
   it('a new disk keeps a VM highly available', async () => {
-    const isProtected = async () => (await vm('db-test')).state.highAvailability?.protected
-    await expect.poll(isProtected, POLL).toBe(true)
+    // Only the first of two hosts votes, so its VMs are eligible, and protected once they are on the other.
+    const status = async () => (await vm('db-test')).state.highAvailability
+    await expect.poll(status, POLL).toMatchObject({ protected: false, eligible: true })
     await lqx('vm disk add db-test --size 1G')
     expect(await refusal('vm disk add db-test --size 1G --pool local')).toContain('--accept-loss failover')
     const [first, ...added] = (await vm('db-test')).config.disks

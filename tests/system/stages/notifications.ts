@@ -15,7 +15,7 @@ import { soon, type ThreeHosts } from '../three-hosts.ts'
 const CHANNELS = '/api/v1/notification-channels'
 const PROXY_PASSWORD = 'proxy-secret-7'
 const RULE_ALERT = 'Memory in use on'
-const LOSSES = ['bravo is not responding', 'charlie is not responding', `The cluster is read-only on ${HOST_NAME}`]
+const LOSS = `The cluster is read-only on ${HOST_NAME}`
 
 /** Sets up channels whose sender is not the first host, and returns checks for the tests that kill the other two. */
 export function notificationsStage(hosts: ThreeHosts) {
@@ -35,11 +35,9 @@ export function notificationsStage(hosts: ThreeHosts) {
           .map(alert => ({ ...message, alert })),
       )
   const mails = (line: string) => mail.mails.filter(({ content }) => content.includes(`\r\n${line}`))
-  const expectEachLossOnce = () => {
-    for (const title of LOSSES) {
-      expect(hooks(title), title).toMatchObject([{ sender: HOST_NAME }])
-      expect(mails(`Critical: ${title}`), title).toMatchObject([{ isEncrypted: true, to: ['ops@example.test'] }])
-    }
+  const expectLossOnce = () => {
+    expect(hooks(LOSS)).toMatchObject([{ sender: HOST_NAME }])
+    expect(mails(`Critical: ${LOSS}`)).toMatchObject([{ isEncrypted: true, to: ['ops@example.test'] }])
   }
 
   it('a test message leaves in the format of each provider', async () => {
@@ -98,20 +96,23 @@ export function notificationsStage(hosts: ThreeHosts) {
   return {
     /** While the first host is left without quorum. */
     async expectLossesReported(): Promise<void> {
-      const isTold = (title: string) => hooks(title).length * mails(`Critical: ${title}`).length > 0
-      await until('the first host reports the others', () => LOSSES.every(isTold), soon)
-      expectEachLossOnce()
+      const isTold = () => hooks(LOSS).length * mails(`Critical: ${LOSS}`).length > 0
+      await until('the first host reports that it has no quorum', isTold, soon)
+      expectLossOnce()
+      // It cannot tell their failure from its own isolation, so it only names them.
+      expect([...hooks('bravo is not responding'), ...hooks('charlie is not responding')]).toEqual([])
+      expect(hooks(LOSS)[0]?.alert.message).toContain('cannot reach bravo or charlie')
       expect(hooks(RULE_ALERT)).toHaveLength(3)
-      const delays = LOSSES.flatMap(title => hooks(title)).map(({ at, alert }) => at - Date.parse(alert.raisedAt))
+      const delays = hooks(LOSS).map(({ at, alert }) => at - Date.parse(alert.raisedAt))
       console.log(`notifications without quorum left after ${delays.join(', ')} ms`)
       const beats = web.requests('/beat').length
       await until('the heartbeat continues', () => web.requests('/beat').length > beats, soon)
     },
     /** After one host was declared gone, and the other has returned. */
     async expectResolutionReported(): Promise<void> {
-      const isTold = (title: string) => hooks(title, 'resolved').length * mails(`Resolved: ${title}`).length > 0
-      await until('the resolutions arrive', () => LOSSES.every(isTold), soon)
-      expectEachLossOnce()
+      const isTold = () => hooks(LOSS, 'resolved').length * mails(`Resolved: ${LOSS}`).length > 0
+      await until('the resolution arrives', isTold, soon)
+      expectLossOnce()
       const { output } = await hosts.first.sh('journalctl --no-pager --quiet --unit "limiquantix*"')
       expect(output).toContain('sent a notification')
       for (const secret of [SIGNING_SECRET, SMTP_LOGIN.password, '/hook']) expect(output).not.toContain(secret)

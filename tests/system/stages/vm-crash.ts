@@ -16,6 +16,7 @@ import {
   writersIn,
 } from '../../../mgmt/src/testing/kills/plan.ts'
 import { type Random, randomFrom } from '../../../mgmt/src/testing/simulation/random.ts'
+import { emptyBin } from '../../lib/recycle-bin.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { type StageContext, TASK_MS } from '../context.ts'
@@ -32,6 +33,8 @@ const RUN_MS = 45 * 60_000
 /** The service is killed so long after the requests at most; adapted to how long they take. */
 const FIRST_DELAY_MS = 1_000
 const MIB = 1024 * 1024
+/** Created with the first secret, and kept. */
+const KEYRING = '/var/lib/limiquantix/secrets.key'
 /** A guest that runs all the time. */
 const RUNNING = 'alive'
 const WRITE = 'sh dd if=/dev/urandom of=/dev/vda bs=1k seek=2048 count=1 conv=fsync; echo written'
@@ -245,7 +248,8 @@ export function vmCrashStage(context: StageContext, otherPool: () => Promise<obj
         left = left.filter(name => !free.includes(name))
       }
       await done({ kind: 'tidy', images: [IMAGE] })
-      const files = [...(await listFiles(context)).keys()].filter(path => !empty.has(path))
+      await emptyBin(context.api)
+      const files = [...(await listFiles(context)).keys()].filter(path => !empty.has(path) && path !== KEYRING)
       expect(files).toEqual([])
       expect(await context.virsh('list --all --name')).toBe('')
     }, 1_200_000)
