@@ -147,3 +147,15 @@ test('a witness that leaves is an ordinary standalone host', { timeout: LONG }, 
   await expect.poll(pools, SOON).toEqual([false])
   await done(witness, '/vms', { ...small, name: 'own' })
 })
+
+test('a witness that is lost can be removed', { timeout: LONG }, async () => {
+  const lost = await simulatedHost('lost')
+  await done(alpha, '/cluster/members', { ...accessTo(lost), role: 'witness' })
+  await lost.close()
+  const statuses = async () => (await alpha.cluster()).members.map(({ status }) => status)
+  await expect.poll(statuses, SOON).toContain('unreachable')
+  const path = `/cluster/members/${lost.id}`
+  expect(await alpha.api('GET', `${path}/vm-recovery`)).toMatchObject({ status: 200, body: { vms: [] } })
+  await done(alpha, `${path}/actions/declare-gone`, { confirmName: 'lost' })
+  await expect.poll(statuses, SOON).toEqual(['online'])
+})

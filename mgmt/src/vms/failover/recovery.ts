@@ -1,4 +1,5 @@
 import { powerRecord } from '../../cluster/failover/vm-failover.kind.ts'
+import { memberStore } from '../../cluster/membership/member.store.ts'
 import type { Batch } from '../../cluster/placement/placement.port.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
@@ -51,9 +52,11 @@ export function createVmRecovery(
   const states = openRecords(core.store, powerRecord)
 
   const hostOf = async (hostId: string): Promise<NamedHost> => {
-    const host = (await context.placement.hostStatuses()).find(({ id }) => id === hostId)
+    const placed = (await context.placement.hostStatuses()).find(({ id }) => id === hostId)
+    // Placement knows no witness, which can be lost too.
+    const host = placed ?? (await memberStore(core.store).get(hostId))?.member
     if (host === undefined) throw notFound('host', hostId)
-    return { id: host.id, name: host.name }
+    return { id: hostId, name: host.name }
   }
   const vmsOf = ({ id }: NamedHost) =>
     inStartOrder([...records.complete()].filter(({ hostId, phase }) => hostId === id && phase === 'ready'))
