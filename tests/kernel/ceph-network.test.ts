@@ -87,9 +87,12 @@ onKernelHosts('encrypted Ceph on two hosts with a witness', options, hosts => {
     await site.guest().mark(site.on(BRAVO.name))
     await site.on(BRAVO.name).run(ISOLATE)
     const cutAt = performance.now()
+    // A host that resets itself may be back, and in the pool, before the other has started the guest.
+    let wasSplit = false
     const onlySide = async () => {
       const [online, running] = [await Promise.all(sides.map(hasPool)), await processes()]
-      return online.includes(false) && running.includes('') && sides.find((_, at) => online[at] && running[at] !== '')
+      wasSplit ||= online.includes(false)
+      return wasSplit && running.includes('') && sides.find((_, at) => online[at] && running[at] !== '')
     }
     const winner = await until('the pool and the guest are on one host', onlySide, patiently)
     await site.guest().expectData(winner.context)
