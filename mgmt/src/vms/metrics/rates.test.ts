@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { VmSample } from '../vm.driver.ts'
-import { filled, pointSince, readingsAfter } from './rates.ts'
+import { filled, pointSince, updateReadings } from './rates.ts'
 
 const sample = (change: Partial<VmSample> = {}): VmSample => ({
   id: 'a',
@@ -24,7 +24,7 @@ const sample = (change: Partial<VmSample> = {}): VmSample => ({
 })
 
 describe('rates', () => {
-  const first = readingsAfter({}, 0, sample({ cpuTimeNs: 1e9, diskReadBytes: 1e11 }))
+  const first = updateReadings({}, 0, sample({ cpuTimeNs: 1e9, diskReadBytes: 1e11 }))
 
   test('one of two CPUs busy for five seconds is 50 percent', () => {
     const now = sample({ cpuTimeNs: 6e9, diskReadBytes: 1e11 + 1000 })
@@ -41,14 +41,14 @@ describe('rates', () => {
     const again = sample({ cpuTimeNs: 1e8 })
     expect(pointSince(first, 5000, again, 1)).toBeUndefined()
     expect(pointSince({}, 5000, again, 1)).toBeUndefined()
-    expect(readingsAfter(first, 5000, again).diskReadBytes).toEqual({ at: 5000, value: 0 })
+    expect(updateReadings(first, 5000, again).diskReadBytes).toEqual({ at: 5000, value: 0 })
   })
 
   test('a missing counter is a gap, and causes no jump when it returns', () => {
     const without = sample({ cpuTimeNs: 2e9, diskReadBytes: null, memoryUsedMiB: null })
     const gap = pointSince(first, 5000, without, 1)
     expect(gap).toMatchObject({ cpuPercent: 20, diskReadBytesPerSecond: Number.NaN, memoryUsedMiB: Number.NaN })
-    const after = readingsAfter(first, 5000, without)
+    const after = updateReadings(structuredClone(first), 5000, without)
     const point = pointSince(after, 10_000, sample({ cpuTimeNs: 2e9, diskReadBytes: 1e11 + 1000 }), 1)
     expect(point).toMatchObject({ cpuPercent: 0, diskReadBytesPerSecond: 100 })
     // The value shown as the current load does not flicker.

@@ -21,21 +21,25 @@ const COUNTERS = [
 type Counter = (typeof COUNTERS)[number]
 
 /** The last known value of each counter of a VM, with its time in Unix milliseconds. */
-export type Readings = { readonly [K in Counter]?: { at: number; value: number } }
+export type Readings = { [K in Counter]?: { at: number; value: number } }
 
 /** True when the VM was restarted, which resets its counters. */
 const isNewStart = (before: Readings, { cpuTimeNs }: VmSample): boolean =>
   cpuTimeNs !== null && cpuTimeNs < (before.cpuTimeNs?.value ?? 0)
 
 /**
- * The readings after a sample. A missing counter keeps its last value; its next increase is then spread over the whole
- * time.
+ * Updates the readings, and returns them. A missing counter keeps its last value; its next increase is then spread over the
+ * whole time. New objects would live just long enough to need a full garbage collection.
  */
-export function readingsAfter(before: Readings, at: number, sample: VmSample): Readings {
-  const readings: { [K in Counter]?: { at: number; value: number } } = isNewStart(before, sample) ? {} : { ...before }
+export function updateReadings(before: Readings, at: number, sample: VmSample): Readings {
+  const readings = isNewStart(before, sample) ? {} : before
   for (const counter of COUNTERS) {
     const value = sample[counter]
-    if (value !== null) readings[counter] = { at, value }
+    if (value === null) continue
+    readings[counter] ??= { at, value }
+    const reading = readings[counter]
+    reading.at = at
+    reading.value = value
   }
   return readings
 }
@@ -71,7 +75,7 @@ export function pointSince(before: Readings, at: number, sample: VmSample, cpus:
 
 /** Replaces missing values of a point by those of an earlier one. */
 export function filled(point: VmPoint, earlier: VmPoint | undefined): VmPoint {
-  if (earlier === undefined) return point
+  if (earlier === undefined || VM_SERIES.every(name => !Number.isNaN(point[name]))) return point
   const complete = { ...point }
   for (const name of VM_SERIES) if (Number.isNaN(point[name])) complete[name] = earlier[name]
   return complete

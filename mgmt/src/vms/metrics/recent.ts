@@ -19,7 +19,7 @@ interface Entry {
 /** The last samples of a VM, all taken under the same limits. */
 export interface Trail {
   readonly config: VmConfig
-  readonly entries: readonly Entry[]
+  readonly entries: Entry[]
 }
 
 const tuningOf = ({ cpus, memoryMiB, cpuLimitPercent, cpuPriority, disks }: VmConfig): string =>
@@ -29,10 +29,13 @@ const tuningOf = ({ cpus, memoryMiB, cpuLimitPercent, cpuPriority, disks }: VmCo
 const isCurrent = (trail: Trail, config: VmConfig) =>
   trail.config === config || tuningOf(trail.config) === tuningOf(config)
 
-export function trailAfter(trail: Trail | undefined, config: VmConfig, entry: Entry): Trail {
+/** Adds to the trail in place, as `updateReadings` does. */
+export function extendTrail(trail: Trail | undefined, config: VmConfig, entry: Entry): Trail {
+  if (trail === undefined) return { config, entries: [entry] }
   // The limits changed during this sample.
-  if (trail !== undefined && !isCurrent(trail, config)) return { config, entries: [] }
-  return { config, entries: [...(trail?.entries.slice(1 - MOST) ?? []), entry] }
+  if (!isCurrent(trail, config)) return { config, entries: [] }
+  if (trail.entries.push(entry) > MOST) trail.entries.shift()
+  return trail.config === config ? trail : { ...trail, config }
 }
 
 function ratesOf(entries: readonly Entry[], id: string): DiskRates[] {

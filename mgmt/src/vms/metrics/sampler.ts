@@ -7,8 +7,8 @@ import type { VmConfig } from '../../model/vms/vm.schema.ts'
 import type { RecentLoad, VmCounters } from '../../monitoring/monitoring.port.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import type { VmDriver } from '../vm.driver.ts'
-import { countersOf, filled, pointSince, type Readings, readingsAfter } from './rates.ts'
-import { recentLoad, type Trail, trailAfter } from './recent.ts'
+import { countersOf, filled, pointSince, type Readings, updateReadings } from './rates.ts'
+import { extendTrail, recentLoad, type Trail } from './recent.ts'
 import type { VmPoint } from './series.ts'
 
 const SAMPLE_MS = FINE_SECONDS * 1000
@@ -68,9 +68,9 @@ export function createSampler(
       if (config !== undefined && point !== undefined) {
         points.set(sample.id, point)
         known.set(sample.id, filled(point, latest.get(sample.id)))
-        longer.set(sample.id, trailAfter(trails.get(sample.id), config, { at, point, disks: sample.disks }))
+        longer.set(sample.id, extendTrail(trails.get(sample.id), config, { at, point, disks: sample.disks }))
       }
-      readings.set(sample.id, readingsAfter(last, at, sample))
+      readings.set(sample.id, updateReadings(last, at, sample))
     })
     before = readings
     trails = longer
