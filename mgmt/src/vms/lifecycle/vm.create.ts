@@ -248,14 +248,24 @@ export async function undoCreate(
   context.forget(id)
 }
 
-/** Checks disks and CDs, and returns the image that the VM boots from: a copied disk, or else the CD. */
+/** The image that an existing volume was copied from, unless that is gone. Its system still needs the same firmware. */
+async function originOf({ tools: { storage } }: Pick<VmContext, 'tools'>, volumeId: string | undefined) {
+  const imageId = volumeId && storage.describeVolume(volumeId)?.sourceImageId
+  if (!imageId) return undefined
+  return await storage.describeImage(imageId).catch(error => {
+    if (error instanceof ApiError) return undefined
+    throw error
+  })
+}
+
+/** Checks disks and CDs, and returns the image that the VM boots from: that of a disk, or else the CD. */
 async function checkMedia(context: Pick<VmContext, 'checks' | 'tools'>, wanted: VmCreate): Promise<Medium | undefined> {
   const { disks, cdromImageId, driversImageId } = wanted
   const volumeIds = existingVolumes(wanted)
   if (new Set(volumeIds).size < volumeIds.length)
     throw new ApiError('invalid_request', 'A volume can be attached only once.', { details: { field: 'volumeId' } })
   const images: (Medium | undefined)[] = []
-  for (const disk of disks) images.push(await checkNewDisk(context, disk))
+  for (const disk of disks) images.push((await checkNewDisk(context, disk)) ?? (await originOf(context, disk.volumeId)))
   if (cdromImageId !== null) images.push(await context.checks.iso(cdromImageId))
   if (driversImageId) await context.checks.iso(driversImageId)
   return images.find(image => image !== undefined)
