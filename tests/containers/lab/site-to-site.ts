@@ -10,6 +10,7 @@ import { setUp } from '../../system/saved-host.ts'
 import { BRAVO, BUSY_MS } from '../../system/three-hosts.ts'
 import type { Container } from './container.ts'
 import type { ContainerHosts } from './container-hosts.ts'
+import { tolerate } from './health.ts'
 
 const PATH = '/api/v1/vpns/sites'
 
@@ -61,7 +62,8 @@ export function siteToSiteStage(hosts: ContainerHosts): void {
 
   it('reconnect after both endpoints have ended, although only one knows the address of the other', LONG, async () => {
     await west.api.change('PATCH', PATH, { peers: [{ ...east.asPeer, endpoint: null }] })
-    // The reload for that change may still arrive, and would cancel an ordinary stop job.
+    // The reload for that change may still arrive, and would cancel an ordinary stop job. This one kills it.
+    tolerate(/^systemd: limiquantix-vpn@\S+ (Control process exited, code=killed|Failed with result 'signal')/)
     const stop = "systemctl stop --job-mode=replace-irreversibly 'limiquantix-vpn@*'"
     for (const host of hosts.all) expect((await host.sh(stop)).code).toBe(0)
     await eventually(() => west.download(east.address)).toBe('20000')
