@@ -83,6 +83,6 @@ export interface BackupDriver {
   pull(vmId: string, disk: BackupDisk, task: CopyTask): Promise<void>
   /** The space that `writeChanges` needs. */
   measureChanges(changes: ChangesOfDisk, signal: AbortSignal): Promise<number>
-  /** Makes an empty overlay of the earlier backup equal to the exported one, which may be larger. Returns its length. */
+  /** Makes an empty overlay of the earlier backup equal to the exported one, which may be larger. Returns the bytes that it uses. */
   writeChanges(changes: ChangesOfDisk, files: { base: DiskFile; overlay: DiskFile }, task: CopyTask): Promise<number>
 }

@@ -1,5 +1,5 @@
 import { changesName } from '../../../backups/engine/export.rules.ts'
-import { fillOverlay } from '../../../system/disks/qemu-img.layers.ts'
+import { endOf, fillOverlay } from '../../../system/disks/qemu-img.layers.ts'
 import { measure, resize } from '../../../system/disks/qemu-img.ts'
 import * as files from '../../../system/files/files.ts'
 import type { BackupDriver, ChangesOfDisk } from './backup.driver.ts'
@@ -15,7 +15,7 @@ export const changesOfDisks: Pick<BackupDriver, 'measureChanges' | 'writeChanges
     await resize(overlay.path, overlay.format, changes.sizeBytes)
     await fillOverlay(uriOf(changes), overlay.path, base, done => progress(done, 100), signal)
     await files.sync(overlay.path)
-    // Not its allocation: QEMU has XFS allocate a MiB at a time.
-    return (await files.measure(overlay.path))?.sizeBytes ?? 0
+    // The file is as long as the disk can fill, and QEMU has XFS allocate a MiB at a time.
+    return await endOf(overlay.path)
   },
 }
