@@ -98,9 +98,10 @@ export class BackupRequests {
     return this.context.api.get<Vm>(`/api/v1/vms/${id}`)
   }
 
-  async removeVm(id: string): Promise<void> {
+  /** Volumes that were attached to a VM, or to the source of a copy, outlast it unless `withAttached`. */
+  async removeVm(id: string, { withAttached = false } = {}): Promise<void> {
     if (['running', 'paused'].includes((await this.vm(id)).state.power)) await this.context.act(id, 'stop')
-    await this.context.deleteVm(id)
+    await (withAttached ? this.context.deleteVmAndVolumes(id) : this.context.deleteVm(id))
   }
 
   restic(args: string): Promise<string> {

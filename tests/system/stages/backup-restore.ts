@@ -82,7 +82,7 @@ export function backupRestoreStage(
       await expectDisks(blank, restored, backup.content)
       expect(await firmwareOf(blank, restored)).toEqual(firmware)
       await blank.context.act(vm.id, 'start')
-      await blank.removeVm(vm.id)
+      await blank.removeVm(vm.id, { withAttached: true })
       expect(await blank.leftovers()).toBe('')
     })
   })

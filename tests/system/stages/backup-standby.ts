@@ -52,7 +52,7 @@ export function backupStandbyStage(site: BackupRequests, poolIds: string[], seco
       backup = await vm.backUp()
     })
     afterAll(async () => {
-      for (const each of [site, far]) await each.removeVm(vm.id)
+      for (const each of [site, far]) await each.removeVm(vm.id, { withAttached: true })
       expect(await files()).toBe('')
     })
 

@@ -121,15 +121,12 @@ export function largeVmStage(context: StageContext): void {
       }
     })
 
-    it('gets memory in each node and an adapter with queues, and keeps all that in saved memory', async () => {
+    it('keeps a new adapter with its queues in saved memory, and gets memory in each node', async () => {
       const path = `/api/v1/vms/${vm.id}`
       const requested = async () =>
         (await ask<{ data: { node: number; 'requested-size': number } }[]>(vm.id, 'query-memory-devices')).map(
           ({ data }) => `${data.node}: ${data['requested-size'] / 2 ** 20}`,
         )
-      await update(vm.id, { memoryMiB: 640 })
-      await update(vm.id, { memoryMiB: 896 })
-      expect(await requested()).toEqual(['0: 256', '1: 256'])
       await context.api.post(`${path}/nics`, { networkId: vm.config.nics[0]?.networkId })
 
       await taskDone(context.api, await context.api.post(`${path}/snapshots`, { name: 'on', memory: true }), GUEST_MS)
@@ -142,7 +139,12 @@ export function largeVmStage(context: StageContext): void {
       await expectPinned()
       using serial = await guestConsole(context, vm)
       await expect.poll(() => networkQueuesIn(serial, 'eth1'), { timeout: GUEST_MS }).toEqual(TWO_QUEUES)
+
+      await update(vm.id, { memoryMiB: 640 })
+      await update(vm.id, { memoryMiB: 896 })
       expect(await requested()).toEqual(['0: 256', '1: 256'])
+      const again = context.api.post(`${path}/snapshots`, { name: 'grown', memory: true })
+      await expect(again).rejects.toThrow('it is emulated, and has had memory added')
       await context.act(vm.id, 'stop')
     })
   })
