@@ -4,6 +4,7 @@ import { SECRET } from '../../../automation/resources/examples.ts'
 import { type Field, isValues, itemsOf, snakeCase, type Values } from '../../../automation/resources/model.ts'
 import { attributeName } from '../../../automation/terraform/attributes.ts'
 import document from '../../../mgmt/openapi.json' with { type: 'json' }
+import { taskDone } from '../tasks.ts'
 import type { Site } from './site.ts'
 import { Tofu } from './tofu.ts'
 
@@ -91,6 +92,8 @@ export function everyResource(prepare: () => Promise<Site>, except: readonly str
   })
 
   it('is destroyed', async () => {
+    // An imported VM keeps its disks, so its guest would be asked to shut down, and it has none.
+    await taskDone(site.api, await site.api.post('/api/v1/vms/web/actions/stop'))
     configure(true)
     const listed = resources
       .filter(each => each.createPath && !each.parent)
