@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, expect, it } from 'vitest'
 import type { Zone } from '../../mgmt/src/cluster/zones/zone.schema.ts'
 import type { Vm } from '../../mgmt/src/model/vms/vm.schema.ts'
@@ -92,10 +91,8 @@ onContainers('two zones and a witness', { name: 'zones', tolerated }, hosts => {
     // QEMU keeps its files open, so the guest only counts as cut off once it writes no more.
     const isOffline = async () => (await pool()).state.hosts?.some(({ status }) => status === 'offline')
     await until('the pool is offline', isOffline, soon)
-    for (let round = 0; round < 20; round++) {
-      await serial.command('write web was here', /stored/, BUSY_MS)
-      await delay(2_000)
-    }
+    const end = performance.now() + 40_000
+    while (performance.now() < end) await serial.command('write web was here', /stored/, BUSY_MS)
     expect(await processOf(hosts.first, web)).toBe(webPid)
     await expectRestart('lost pool', [hosts.machineOf(BRAVO)])
     await untilProtectedIn('bravo')

@@ -1,5 +1,4 @@
 import { powerRecord } from '../../cluster/failover/vm-failover.kind.ts'
-import { memberStore } from '../../cluster/membership/member.store.ts'
 import type { Batch } from '../../cluster/placement/placement.port.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
@@ -8,6 +7,7 @@ import { inSlices } from '../../core/lib/in-slices.ts'
 import type { Loss } from '../../core/loss/loss.schema.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { memberRecord } from '../../model/members/member.kind.ts'
 import { DRIVES } from '../context/vm.media.ts'
 import { toMove } from '../migration/migration.rules.ts'
 import { inStartOrder } from '../power/vm.autostart.ts'
@@ -54,7 +54,7 @@ export function createVmRecovery(
   const hostOf = async (hostId: string): Promise<NamedHost> => {
     const placed = (await context.placement.hostStatuses()).find(({ id }) => id === hostId)
     // Placement knows no witness, which can be lost too.
-    const host = placed ?? (await memberStore(core.store).get(hostId))?.member
+    const host = placed ?? (await openRecords(core.store, memberRecord).get(hostId))?.value
     if (host === undefined) throw notFound('host', hostId)
     return { id: hostId, name: host.name }
   }
