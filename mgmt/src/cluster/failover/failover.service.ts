@@ -158,6 +158,7 @@ export function createFailoverService(
     response: () => (enabled && isMember() ? (response ?? 'conservative') : 'disabled'),
     members: () => members,
     watch: () => watch,
+    isInContact: options.isInContact,
   })
   const storageProblem = () => lostStorage.statusOf(core.hostId)
 

@@ -24,6 +24,7 @@ export interface LostStorageParts {
   generation(): number
   members(): readonly Member[]
   watch(): Watch
+  isInContact(hostId: string): boolean
 }
 
 export interface LostStorageContext extends LostStorageParts {

@@ -22,6 +22,7 @@ export function dueAt(lostAt: number, offeredAt: number, { lostPool: { offlineMs
 export interface ResetSituation {
   readonly members: readonly { id: string; voter: boolean; isSilent?: boolean | undefined }[]
   readonly watch: Watch
+  isInContact(hostId: string): boolean
   /** The hosts that offer to take the VMs over. */
   readonly offerIds: readonly string[]
   /** The other hosts that are about to reset themselves, each with the host that it relies on. */
@@ -30,7 +31,7 @@ export interface ResetSituation {
 
 /** The host that stays up while the observer resets itself, or why it must not, as text that follows "because". */
 export function judgeReset(
-  { members, watch, offerIds, resets }: ResetSituation,
+  { members, watch, isInContact, offerIds, resets }: ResetSituation,
   { hostId, now }: Observer,
   times: Times,
 ): { survivorId: string } | { obstacle: string } {
@@ -38,7 +39,10 @@ export function judgeReset(
   const isReliedOn = [...resets].some(([id, survivor]) => survivor === hostId && !watch.get(id)?.lease.fenced)
   if (survivorId === undefined || isReliedOn) return { obstacle: 'another host is being reset' }
   const down = members.map(({ id }) => id).filter(id => resets.has(id) || !isWorking(watch, id, now, times))
-  return losesQuorum(members, [hostId, ...down]) ? { obstacle: 'the cluster would lose quorum' } : { survivorId }
+  // A voter that renews its lease from beyond a split is only silent for the leader of etcd. It votes in the election
+  // that follows the reset.
+  const voters = members.map(({ id, voter, isSilent }) => ({ id, voter, isSilent: isSilent && isInContact(id) }))
+  return losesQuorum(voters, [hostId, ...down]) ? { obstacle: 'the cluster would lose quorum' } : { survivorId }
 }
 
 const list = new Intl.ListFormat('en-GB')

@@ -40,7 +40,7 @@ export function createRelease(context: LostStorageContext): () => Promise<boolea
     const resets = new Map(others.flatMap(({ id, value }) => (value.survivorId ? [[id, value.survivorId]] : [])))
     const offerIds = due.flatMap(({ id }) => context.offersFor(id))
     const verdict = judgeReset(
-      { members, watch: context.watch(), offerIds, resets },
+      { members, watch: context.watch(), isInContact: context.isInContact, offerIds, resets },
       { hostId, now: guard.now() },
       times,
     )

@@ -197,6 +197,10 @@ export function createCluster(options: ClusterOptions) {
         each.cutFrom = computers.filter(({ zone }) => isSplit && zone && each.zone && zone !== each.zone)
       wake()
     },
+    /** Does what the leader of etcd does when the member of a voter has not responded to it for a while. */
+    markSilent({ id }: { id: string }) {
+      put(memberKey(id), { ...JSON.parse(group.committed(memberKey(id)) ?? 'null'), isSilent: true })
+    },
     processesOf,
     setEnabled,
     powerOn,

@@ -24,6 +24,19 @@ const splitOf = (hosts: number): Scenario => ({
   },
 })
 
+/** The leader of etcd is on the side that loses its storage, and has reported the voters of the other side by then. */
+const lateSplitOf = (hosts: number): Scenario => ({
+  hosts,
+  hasZones: true,
+  async run({ host, zoneOf, setZonesSplit, markSilent, pass, until, allWork }) {
+    setZonesSplit(true)
+    await pass(30_000)
+    host.cutFrom.forEach(markSilent)
+    for (const each of zoneOf(host)) each.setStorageCut(true)
+    await until('all VMs work', allWork, 90_000)
+  },
+})
+
 /** Lost pools and lost zones. */
 export const ZONE_SCENARIOS: Record<string, Scenario> = {
   'only the VM of a lost pool restarts elsewhere, and no record remains': {
@@ -127,6 +140,19 @@ export const ZONE_SCENARIOS: Record<string, Scenario> = {
       assertUntouched(scene)
     },
   },
+  'a host is not reset while the member of etcd of another voter has failed': {
+    hasZones: true,
+    async run(scene) {
+      const [other = scene.host] = scene.computers
+      other.runsEtcd = false
+      scene.markSilent(other)
+      await scene.pass(30_000)
+      scene.host.setStorageCut(true)
+      await scene.pass(120_000)
+      assertUntouched(scene)
+      assert.match(lossOf(scene), /would lose quorum/)
+    },
+  },
   'a lost pool is left alone when the response is disabled': {
     lostStorage: 'disabled',
     async run(scene) {
@@ -137,6 +163,8 @@ export const ZONE_SCENARIOS: Record<string, Scenario> = {
   },
   'of two hosts that lose each other, the one with the storage runs all VMs': splitOf(3),
   'of two zones that lose each other, the one with the storage runs all VMs': splitOf(5),
+  'a host is reset although the other one is silent, if it has only lost contact with it': lateSplitOf(3),
+  'a zone is reset although the other one is silent, if it has only lost contact with it': lateSplitOf(5),
   'a coordinator on the side without storage does not hold up a failover': {
     hosts: 5,
     hasZones: true,
