@@ -71,7 +71,8 @@ export interface MonitoringPort {
   hostCounters(hostId: string): HostCounters | undefined
   /** The series of the `seconds` before `end`, in Unix seconds, by default now. */
   load(hostId: string, seconds: number, end?: number): Metrics
-  vmLoad(vmId: string, seconds: number, end?: number): Metrics
+  /** With `only`, other series may be left out, which matters to those who read all VMs. */
+  vmLoad(vmId: string, seconds: number, end?: number, only?: readonly string[]): Metrics
   /** Undefined for some seconds after a start or a change of limits. */
   vmRecentLoad(vmId: string): RecentLoad | undefined
   /** Throws `not_found`. */

@@ -32,7 +32,7 @@ export const monitoringPort = (
   hosts: () => features().hosts.service.list(),
   hostCounters: hostId => features().hosts.service.counters(hostId),
   load: (hostId, seconds, end) => features().hosts.service.metrics(hostId, seconds, end),
-  vmLoad: (vmId, seconds, end) => features().vms.service.sampled.read(vmId, seconds, end),
+  vmLoad: (vmId, seconds, end, only) => features().vms.service.sampled.read(vmId, seconds, end, only),
   vmRecentLoad: vmId => features().vms.service.sampled.recent(vmId),
   vm: vmId => features().vms.service.get(vmId).vm,
   async attachedVolumes() {

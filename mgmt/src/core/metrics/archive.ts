@@ -35,8 +35,8 @@ export interface StoredLoad {
 export interface MetricsArchive {
   /** `time` in Unix seconds. `values` in the order of the subject's series, NaN for unknown ones. */
   add(subject: string, time: number, values: readonly number[]): void
-  /** The values from `from` until before `to`, in Unix seconds, with null for gaps. */
-  read(subject: string, series: readonly string[], from: number, to: number): Metrics
+  /** The values from `from` until before `to`, in Unix seconds, with null for gaps. Series without a name are skipped. */
+  read(subject: string, series: readonly (string | undefined)[], from: number, to: number): Metrics
   forget(subject: string): void
   /** Everything that is known about a subject, for another host. */
   rows(subject: string): StoredLoad[]
@@ -78,11 +78,14 @@ export function openMetricsArchive(path: string, log: Logger, trustedNow = () =>
   let hour = Number.NaN
   let pending = new Map<string, Slots>()
 
-  const addRow = (to: Slots, { span, start, averages }: StoredLoad, from: number, step: number) => {
-    fromBytes(averages).forEach((value, at) => {
-      const time = start + ((at % SLOTS) * span) / SLOTS
-      to.add(Math.floor((time - from) / step), Math.floor(at / SLOTS), value)
-    })
+  /** `series` has the place in the row for each series of `to`. */
+  const addRow = (to: Slots, series: readonly number[], row: StoredLoad, from: number, step: number) => {
+    const values = fromBytes(row.averages)
+    for (let at = 0; at < SLOTS; at++) {
+      const slot = Math.floor((row.start + (at * row.span) / SLOTS - from) / step)
+      for (let index = 0; index < series.length; index++)
+        to.add(slot, index, values[(series[index] ?? 0) * SLOTS + at] ?? Number.NaN)
+    }
   }
 
   /** Downsamples data older than 30 days, and removes data older than a year. */
@@ -92,9 +95,9 @@ export function openMetricsArchive(path: string, log: Logger, trustedNow = () =>
     for (const [start, rows] of halves) {
       // Another host may have downsampled its part of this half day.
       const all = [...rows, ...select.all(subject, HALF_DAY, start - 1, start + 1)]
-      const series = Math.max(...all.map(row => fromBytes(row.averages).length / SLOTS))
-      const slots = new Slots(SLOTS, series)
-      for (const row of all) addRow(slots, row, start, HALF_DAY / SLOTS)
+      const length = Math.max(...all.map(row => fromBytes(row.averages).length / SLOTS))
+      const [slots, series] = [new Slots(SLOTS, length), Array.from({ length }, (_, index) => index)]
+      for (const row of all) addRow(slots, series, row, start, HALF_DAY / SLOTS)
       upsert.run(subject, HALF_DAY, start, toBytes(slots.averages()))
     }
     remove.run(subject, HOUR, limit)
@@ -176,21 +179,20 @@ export function openMetricsArchive(path: string, log: Logger, trustedNow = () =>
       const finest = (from < Date.now() / 1000 - KEEP_HOURS ? HALF_DAY : HOUR) / SLOTS
       const step = Math.max(1, Math.ceil((to - from) / MAX_POINTS / finest)) * finest
       const begin = Math.floor(from / step) * step
-      const slots = new Slots(Math.max(0, Math.ceil((to - begin) / step)), series.length)
-      for (const row of [...rowsOf(subject, begin, to), ...unwritten(subject)]) addRow(slots, row, begin, step)
+      const places = series.flatMap((name, index) => (name === undefined ? [] : [index]))
+      const slots = new Slots(Math.max(0, Math.ceil((to - begin) / step)), places.length)
+      for (const row of [...rowsOf(subject, begin, to), ...unwritten(subject)]) addRow(slots, places, row, begin, step)
       const averages = slots.averages()
-      const column = (index: number) => [...averages.subarray(index * slots.count, (index + 1) * slots.count)]
-      const columns = series.map((_, index) => column(index).map(value => (Number.isNaN(value) ? null : value)))
-      const isKnown = (slot: number) => columns.some(values => values[slot] != null)
-      const all = Array.from({ length: slots.count }, (_, slot) => slot)
+      const valueAt = (index: number, slot: number) => {
+        const value = averages[index * slots.count + slot] ?? Number.NaN
+        return Number.isNaN(value) ? null : value
+      }
+      const isKnown = (slot: number) => places.some((_, index) => valueAt(index, slot) !== null)
+      const all = [...Array(slots.count).keys()]
       // No values before the first one; a later gap is a gap in the chart too.
       const shown = all.slice(Math.max(0, all.findIndex(isKnown)), all.findLastIndex(isKnown) + 1)
-      return {
-        timestamps: shown.map(slot => begin + slot * step),
-        series: Object.fromEntries(
-          series.map((name, index) => [name, shown.map(slot => columns[index]?.[slot] ?? null)]),
-        ),
-      }
+      const columns = places.map((place, index) => [series[place], shown.map(slot => valueAt(index, slot))])
+      return { timestamps: shown.map(slot => begin + slot * step), series: Object.fromEntries(columns) }
     },
 
     forget(subject) {

@@ -1,6 +1,6 @@
 import type { Metrics } from '../api/common.schema.ts'
 import type { MetricsArchive } from './archive.ts'
-import { withLatency } from './latency.rules.ts'
+import { recordedSeries, withLatency } from './latency.rules.ts'
 
 export const FINE_SECONDS = 5
 const WINDOW = 3600
@@ -49,22 +49,24 @@ export class History<Series extends string> {
     this.#length = Math.min(this.#length + 1, CAPACITY)
   }
 
-  /** The `seconds` before `end`, in Unix seconds, which is now by default. */
-  read(id: string, seconds: number, end?: number): Metrics {
+  /** The `seconds` before `end`, in Unix seconds, which is now by default. With `only`, other series may be left out. */
+  read(id: string, seconds: number, end?: number, only?: readonly string[]): Metrics {
+    const wanted = only === undefined ? this.#series : recordedSeries(only)
+    const series = this.#series.map(name => (wanted.includes(name) ? name : undefined))
     const now = Date.now() / 1000
     const from = (end ?? now) - seconds
     if (from < now - WINDOW - FINE_SECONDS) {
-      return withLatency(this.#archive.read(id, this.#series, from, end ?? now))
+      return withLatency(this.#archive.read(id, series, from, end ?? now))
     }
     const to = end ?? Number.POSITIVE_INFINITY
     const oldest = this.#length === 0 ? now : (this.#times[this.#positionOf(this.#length)] ?? now)
     const first = Math.max(oldest, this.#since.get(id) ?? now)
-    if (first <= from + 2 * FINE_SECONDS) return withLatency(this.#readFine(id, from, to))
+    if (first <= from + 2 * FINE_SECONDS) return withLatency(this.#readFine(id, series, from, to))
     // The service was restarted, or the VM came from another host: the stored values are less precise.
     const until = Math.min(first - (first % SLOT_SECONDS), end ?? first)
-    const before = this.#archive.read(id, this.#series, from, until)
+    const before = this.#archive.read(id, series, from, until)
     const isKnown = before.timestamps.length > 0
-    return withLatency(joined(before, this.#readFine(id, isKnown ? first : from, to)))
+    return withLatency(joined(before, this.#readFine(id, series, isKnown ? first : from, to)))
   }
 
   forget(id: string): void {
@@ -96,7 +98,7 @@ export class History<Series extends string> {
     return (this.#next - back + CAPACITY) % CAPACITY
   }
 
-  #readFine(id: string, from: number, to: number): Metrics {
+  #readFine(id: string, names: readonly (Series | undefined)[], from: number, to: number): Metrics {
     const columns = this.#columns.get(id)
     const positions: number[] = []
     for (let back = 1; back <= this.#length && columns !== undefined; back++) {
@@ -106,9 +108,10 @@ export class History<Series extends string> {
       if (time <= to) positions.push(position)
     }
     positions.reverse()
-    const series = this.#series.map((name, index) => {
+    const series = names.flatMap((name, index) => {
+      if (name === undefined) return []
       const values = positions.map(position => columns?.[index * CAPACITY + position] ?? Number.NaN)
-      return [name, values.map(value => (Number.isNaN(value) ? null : value))]
+      return [[name, values.map(value => (Number.isNaN(value) ? null : value))]]
     })
     return { timestamps: positions.map(position => this.#times[position] ?? 0), series: Object.fromEntries(series) }
   }

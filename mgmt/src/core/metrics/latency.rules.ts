@@ -24,6 +24,10 @@ export type ShownSeries<Series extends string> = Series extends Latency[1] ? Lat
 export const shownSeries = <Series extends string>(series: readonly Series[]) =>
   series.map(name => LATENCIES.find(([, waited]) => waited === name)?.[0] ?? name) as ShownSeries<Series>[]
 
+/** The recorded series from which `withLatency` returns these. */
+export const recordedSeries = (shown: readonly string[]): string[] =>
+  shown.flatMap(name => LATENCIES.find(([latency]) => latency === name)?.slice(1) ?? name)
+
 /** Replaces the waiting time by the average latency of an operation; 0 if there was none. */
 export function withLatency({ timestamps, series }: Metrics): Metrics {
   const latencies = LATENCIES.map(([latency, waited, operations]) => {

@@ -19,7 +19,9 @@ export class Slots {
 
   /** One series after the other, so that a later version can add some at the end. */
   averages(): Float32Array {
-    return Float32Array.from(this.#sums, (sum, at) => sum / (this.#counts[at] ?? 0))
+    const averages = new Float32Array(this.#sums.length)
+    for (let at = 0; at < averages.length; at++) averages[at] = (this.#sums[at] ?? 0) / (this.#counts[at] ?? 0)
+    return averages
   }
 }
 
@@ -29,5 +31,5 @@ export function toBytes(averages: Float32Array): Buffer {
 }
 
 export function fromBytes(bytes: Uint8Array): Float32Array {
-  return new Float32Array(Uint8Array.from(bytes).buffer)
+  return new Float32Array(new Uint8Array(bytes).buffer)
 }

@@ -1,8 +1,8 @@
-import { nextTurn } from '../../core/lib/in-slices.ts'
+import { inSlices } from '../../core/lib/in-slices.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import { gridOf, highestRows, rowOf } from './heat-map.rules.ts'
 import type { HeatMap, HeatMapQuery, HeatMapRow } from './heat-map.schema.ts'
-import { namedSeries } from './metrics.rules.ts'
+import { namedSeries, vmSeriesOf } from './metrics.rules.ts'
 
 export type HeatMaps = (target: 'hosts' | 'vms', query: HeatMapQuery & { end: number }) => Promise<HeatMap>
 
@@ -15,12 +15,11 @@ export function createHeatMaps(port: Pick<MonitoringPort, 'hosts' | 'vms' | 'loa
 
   return async (target, { metric, seconds, end, limit }) => {
     const grid = gridOf(seconds, end, Date.now() / 1000)
-    const read = target === 'hosts' ? port.load : port.vmLoad
+    const [span, only] = [end - grid.start, vmSeriesOf([metric])]
+    const read = (id: string) => (target === 'hosts' ? port.load(id, span, end) : port.vmLoad(id, span, end, only))
     const rows: HeatMapRow[] = []
-    for (const subject of await subjectsOf(target)) {
-      // Reading a week takes milliseconds for each VM, and other requests must not wait for all of them.
-      await nextTurn()
-      const { timestamps, series } = read(subject.id, end - grid.start, end)
+    for await (const subject of inSlices(await subjectsOf(target), 10)) {
+      const { timestamps, series } = read(subject.id)
       const row = rowOf(subject, { timestamps, series: namedSeries(series, subject.memoryBytes) }, metric, grid)
       if (row !== undefined) rows.push(row)
     }

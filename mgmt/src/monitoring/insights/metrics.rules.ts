@@ -72,6 +72,10 @@ export function formatMetric(name: MetricName, value: number): string {
   return `${Number((value / factor).toFixed(2))} ${unit}`
 }
 
+/** The series of a VM from which `namedSeries` returns these. */
+export const vmSeriesOf = (metrics: readonly MetricName[]): string[] =>
+  metrics.map(name => (name === 'memoryPercent' || name === 'memoryUsedBytes' ? 'memoryUsedMiB' : name))
+
 /** The series of a host or VM under the names of this list. */
 export function namedSeries(
   { memoryUsedMiB, ...series }: Record<string, (number | null)[]>,

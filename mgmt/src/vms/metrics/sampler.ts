@@ -24,7 +24,7 @@ export interface Sampler {
   /** The averages of the last minute, or since its limits were changed. */
   recent(id: string): RecentLoad | undefined
   /** The `seconds` before `end`, in Unix seconds, by default now. */
-  read(id: string, seconds: number, end?: number): Metrics
+  read(id: string, seconds: number, end?: number, only?: readonly string[]): Metrics
   forget(id: string): void
   /** Drops the high-resolution values of the last hour; the archive is not affected. */
   release(id: string): void
@@ -85,7 +85,7 @@ export function createSampler(
     residentMiB: id => resident.get(id),
     counters: id => countersOf(before.get(id) ?? {}),
     recent: id => recentLoad(trails.get(id), configOf(id)),
-    read: (id, seconds, end) => history.read(id, seconds, end),
+    read: (id, seconds, end, only) => history.read(id, seconds, end, only),
     forget: id => history.forget(id),
     release: id => history.release(id),
     start() {

@@ -1,5 +1,6 @@
 import { mapInSlices } from '../../../core/lib/in-slices.ts'
 import type { Host } from '../../../host/overview/host.schema.ts'
+import { vmSeriesOf } from '../../insights/metrics.rules.ts'
 import { pressureOf } from '../../insights/pressure.rules.ts'
 import type { MonitoringPort } from '../../monitoring.port.ts'
 import type { Source } from '../sources.ts'
@@ -43,7 +44,8 @@ export const vmRules = (port: MonitoringPort): Source =>
       tags: config.tags,
       read(metrics) {
         const recent = metrics.includes('pressurePercent') ? port.vmRecentLoad(id) : undefined
-        const readings = loadReadings(port.vmLoad(id, AVERAGE_SECONDS), config.memoryMiB * 1024 ** 2, metrics)
+        const load = port.vmLoad(id, AVERAGE_SECONDS, undefined, vmSeriesOf(metrics))
+        const readings = loadReadings(load, config.memoryMiB * 1024 ** 2, metrics)
         return { ...readings, ...guestReadings(state.guest), pressurePercent: recent && pressureOf(config, recent) }
       },
     })),
