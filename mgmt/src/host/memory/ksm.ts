@@ -1,7 +1,6 @@
 import type { Core } from '../../core/api/ports.ts'
 import { DEFAULT_PROJECT_ID, projectIdOf } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
-import { inSlices } from '../../core/lib/in-slices.ts'
 import { vmKind } from '../../model/vms/vm.kind.ts'
 import { isPinned, systemReserveMiB } from './budget.rules.ts'
 import type { Guest, MemoryDriver } from './memory.driver.ts'
@@ -17,8 +16,7 @@ export function createKsm(core: Pick<Core, 'store' | 'tasks' | 'owns'>, driver: 
   let isOpen: Map<string, boolean | undefined> | undefined
   const state = { savedMiB: 0, blockedBy: [] as string[] }
 
-  const classify = async (guest: Guest) => {
-    const vm = await vms.get(guest.id)
+  const classify = (guest: Guest, vm: Awaited<ReturnType<typeof vms.get>>) => {
     const isTrusted = vm !== undefined && projectIdOf(vm) === DEFAULT_PROJECT_ID
     const mayOpen = isTrusted && core.owns(vm) && !isPinned(vm.config) && !core.tasks.isLocked(vm.id)
     return { ...guest, name: vm?.name ?? guest.name, isTrusted, mayOpen }
@@ -26,8 +24,9 @@ export function createKsm(core: Pick<Core, 'store' | 'tasks' | 'owns'>, driver: 
 
   /** Resolves with whether anything is left to watch or to undo. */
   async function run(isEnabled: boolean): Promise<boolean> {
-    const guests: Awaited<ReturnType<typeof classify>>[] = []
-    for await (const guest of inSlices(await driver.guests(), 250)) guests.push(await classify(guest))
+    const running = await driver.guests()
+    const records = new Map((await vms.list()).map(vm => [vm.id, vm]))
+    const guests = running.map(guest => classify(guest, records.get(guest.id)))
     const [load, { isRunning, savedMiB }] = [await driver.load(), await driver.ksm()]
     const before = isOpen
     // An earlier process of the service may have opened the guests of the first round.
