@@ -29,8 +29,7 @@ const fileOf = async ({ ports }: StandbyContext, volumeId: string) => {
   const { path, format } = await ports.storage.volumeForVm(volumeId)
   return { path, format }
 }
-const filesOf = async ({ ports }: StandbyContext, volumeId: string) =>
-  (await ports.storage.layers.list(volumeId)).filter(layer => layer.volumeId === volumeId)
+const filesOf = ({ ports }: StandbyContext, volumeId: string) => ports.storage.layers.ownedBy([volumeId])
 
 export const isOfVm = ({ vms }: StandbyContext, id: string): boolean =>
   [...vms.all()].some(

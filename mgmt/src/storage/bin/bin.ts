@@ -6,6 +6,7 @@ import { newId } from '../../core/lib/id.ts'
 import { suffixedName } from '../../core/store/own.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { isDisputed, refuseDisputed } from '../disputed-files.ts'
+import { filesOwnedBy } from '../driver/layer.driver.ts'
 import { isShortOfSpace, withoutBin } from '../storage.rules.ts'
 import type { StoredVolume } from '../storage.store.ts'
 import { basesOf } from '../volumes/layer.rules.ts'
@@ -45,8 +46,8 @@ export function createBin(context: BinContext, eraseVolume: (record: StoredVolum
   const usedBy = async (kept: readonly StoredVolume[], { stateBytes = 0 }: Deletion) => {
     const used: BinConfig['usedBytes'] = stateBytes > 0 ? { [pools.localId()]: stateBytes } : {}
     for (const [poolId, own] of Map.groupBy(kept, ({ config }) => config.poolId)) {
-      const layers = (await pools.isOnline(poolId)) ? await pools.driverOf(poolId).layers.list() : []
-      const files = layers.filter(({ volumeId }) => own.some(({ id }) => id === volumeId))
+      const ids = own.map(({ id }) => id)
+      const files = (await pools.isOnline(poolId)) ? await filesOwnedBy(pools.driverOf(poolId).layers, ids) : []
       used[poolId] = files.reduce((sum, { allocatedBytes }) => sum + allocatedBytes, used[poolId] ?? 0)
     }
     return used
@@ -67,7 +68,7 @@ export function createBin(context: BinContext, eraseVolume: (record: StoredVolum
     await pools.usable(config.poolId)
     await refuseDisputed(context, { id, name })
     const driver = pools.driverOf(config.poolId)
-    const sourceId = basesOf(await driver.layers.list(), id)
+    const sourceId = basesOf(await driver.layers.list({ volumeIds: [id] }), id)
       .flatMap(baseId => volumes.find(baseId)?.config.binId ?? [])
       .find(entryId => !together.includes(entryId))
     if (sourceId !== undefined)

@@ -1,6 +1,6 @@
 import type { VolumeRef } from '../storage.driver.ts'
 import type { DiskFile } from '../storage.port.ts'
-import type { LayerPort, VolumeLayer } from '../volumes/layer.port.ts'
+import type { LayerPort, LayerSelection, VolumeLayer } from '../volumes/layer.port.ts'
 
 export const STATES = ['memory', 'firmware', 'tpm'] as const
 
@@ -56,8 +56,11 @@ export interface LayerDriver {
   /** Deletes the temporary files and links of these volumes that a killed service left behind. */
   removeUnfinished?(volumeIds: ReadonlySet<string>): Promise<void>
   /** All files of all volumes. With `from`, it may leave out all but these and their backing files. */
-  list(from?: readonly string[]): Promise<VolumeLayer[]>
+  list(from?: LayerSelection): Promise<VolumeLayer[]>
 }
+
+export const filesOwnedBy = async (layers: Pick<LayerDriver, 'list'>, volumeIds: readonly string[]) =>
+  (await layers.list({ volumeIds })).filter(({ volumeId }) => volumeIds.includes(volumeId))
 
 /** The snapshot files that are not disks, in pools that store files. */
 export type StateDriver = Pick<LayerPort, 'statePath' | 'stateBytes' | 'hasState' | 'listStates' | 'removeState'>

@@ -3,7 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import * as files from '../../system/files/files.ts'
 import type { DiskFile, VolumeRef } from '../storage.driver.ts'
-import type { VolumeLayer } from '../volumes/layer.port.ts'
+import type { LayerSelection, VolumeLayer } from '../volumes/layer.port.ts'
 import { type LayerDriver, STATES, type StateDriver } from './layer.driver.ts'
 import { baseOf, movedWith, OWNER } from './volume.files.ts'
 
@@ -20,6 +20,7 @@ export interface LayerPlaces {
 }
 
 const qcow2 = (path: string): DiskFile => ({ path, format: 'qcow2' })
+const ownerOf = (name: string) => OWNER.exec(name)?.[1]
 
 /** The files of volumes in `<root>/volumes`: `<id>.1.qcow2`, `<id>.2.qcow2` …, and the link `<id>.qcow2`. */
 export function createLayerFiles(
@@ -33,15 +34,21 @@ export function createLayerFiles(
   const inTurn = inTurns()
   const point = (made: string, target: string) => inTurn(() => files.pointTo(made, target))
 
-  const list = async (from?: readonly string[]): Promise<VolumeLayer[]> => {
+  const pathsOf = async (from?: LayerSelection): Promise<readonly string[]> => {
+    if (from !== undefined && 'paths' in from) return from.paths
+    const wanted = from && new Set(from.volumeIds)
+    const names = (await files.listNames(directory)).filter(name => wanted?.has(ownerOf(name) ?? '') ?? true)
+    return names.map(name => join(directory, name))
+  }
+
+  const list: LayerDriver['list'] = async from => {
     const layers: VolumeLayer[] = []
     // The loop also visits the backing files that it adds.
-    const paths = new Set(from ?? (await files.listNames(directory)).map(name => join(directory, name)))
+    const paths = new Set(await pathsOf(from))
     for (const path of paths) {
-      const volumeId = path === join(directory, basename(path)) ? OWNER.exec(basename(path))?.[1] : undefined
-      if (volumeId === undefined || (await files.linkTarget(path)) !== undefined) continue
-      const size = await files.measure(path)
-      if (size === undefined) continue
+      const volumeId = path === join(directory, basename(path)) ? ownerOf(basename(path)) : undefined
+      const size = volumeId === undefined ? undefined : await files.measureUnlessLink(path)
+      if (volumeId === undefined || size === undefined) continue
       const base = await baseOf(path).catch(error => {
         if (files.isMissing(error)) return null
         throw error
@@ -139,8 +146,7 @@ export function createLayerFiles(
     removeUnfinished: volumeIds =>
       inTurn(async () => {
         for (const name of await files.listNames(directory))
-          if (name.endsWith('.new') && volumeIds.has(OWNER.exec(name)?.[1] ?? ''))
-            await files.remove(join(directory, name))
+          if (name.endsWith('.new') && volumeIds.has(ownerOf(name) ?? '')) await files.remove(join(directory, name))
       }),
 
     statePath,

@@ -195,6 +195,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       await online()
       const path = pool.volumePath(volumeId)
       await removeOnFailure(path, () => files.reflink(file.path, path))
+      await repairBitmaps({ path, format: 'qcow2' })
     },
 
     async writeVolume(file, signal, use) {

@@ -129,7 +129,8 @@ export function transferSender(
 
     // Layer by layer, so that its snapshots stay.
     const current = await source.layers.behind(leftIn.file)
-    const planned = planLayers(await source.layers.list(), { id, current, snapshotFiles, isOpen: isMirror })
+    const layersInUse = await source.layers.list({ paths: [current, ...snapshotFiles].map(({ path }) => path) })
+    const planned = planLayers(layersInUse, { id, current, snapshotFiles, isOpen: isMirror })
     const totalBytes = planned.reduce((sum, layer) => sum + layer.allocatedBytes, 0)
     const layers: Record<string, DiskFile> = {}
     await begin()

@@ -9,6 +9,9 @@ export interface VolumeLayer extends DiskFile {
   allocatedBytes: number
 }
 
+/** Some files of a pool: these, or all that belong to these volumes. */
+export type LayerSelection = { paths: readonly string[] } | { volumeIds: readonly string[] }
+
 /** A volume as its guest sees it. Calls must not overlap, and neither may the ranges that are written between two flushes. */
 export interface VolumeWriter {
   write(offset: number, data: Buffer): Promise<void>
@@ -51,7 +54,9 @@ export interface LayerPort {
    * All files in the pool of a volume, each with its backing file. Reading thousands takes seconds, so with `from`, it
    * may leave out all but these files and their backing files.
    */
-  list(volumeId: string, from?: readonly string[]): Promise<VolumeLayer[]>
+  list(volumeId: string, from?: LayerSelection): Promise<VolumeLayer[]>
+  /** Only the files of these volumes, which are in one pool. */
+  ownedBy(volumeIds: readonly string[]): Promise<VolumeLayer[]>
   /** Whether its pool can copy the current file of a volume by sharing its blocks, which takes no time and no space. */
   canCopyInstantly(volumeId: string): Promise<boolean>
   /**

@@ -5,6 +5,7 @@ import { inTurns } from '../../core/lib/in-turn.ts'
 import { together } from '../../core/lib/together.ts'
 import { LIMITS } from '../../model/hardware/limits.rules.ts'
 import { isDisputed } from '../disputed-files.ts'
+import { filesOwnedBy } from '../driver/layer.driver.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import { localVolume, type StorageContext } from '../storage.context.ts'
 import { hasFiles, type VolumeDriver } from '../storage.driver.ts'
@@ -121,6 +122,7 @@ export function createLayerService(context: StorageContext): LayerPort {
     },
 
     list: async (volumeId, from) => await (await open(volumeId)).layers.list(from),
+    ownedBy: async volumeIds => await filesOwnedBy((await open(volumeIds[0] ?? '')).layers, volumeIds),
     async canCopyInstantly(volumeId) {
       const { record, driver, layers } = await open(volumeId)
       return (await driver.canCopyInstantly?.(await layers.behind(driver.currentFile(record)))) ?? false
@@ -151,7 +153,7 @@ export function createLayerService(context: StorageContext): LayerPort {
           const disk = { ...file, virtualSizeBytes: sizeBytes }
           if (isInstant && target.copyInstantly) await target.copyInstantly(file, record.id)
           else await target.copyToVolume(disk, record.id, sizeBytes, progress, signal, config.provisioning)
-          return await target.layers.ensurePermanentName(record)
+          return await target.layers.ensurePermanentName(record, { isNew: true })
         }
         const linkWhenFree = () => (hasFiles(driver) ? link() : inTurn(link))
         const first = await (linked ? linkWhenFree() : copy())

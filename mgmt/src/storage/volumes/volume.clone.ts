@@ -57,7 +57,7 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
         const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
         task.log(`Copying "${original.name}"`)
         await to.copyToVolume({ ...file, virtualSizeBytes }, record.id, size, progress, task.signal, provisioning)
-        const current = await to.layers.ensurePermanentName(record)
+        const current = await to.layers.ensurePermanentName(record, { isNew: true })
         await volumes.update(record.id, { phase: 'ready', config: { ...made, sizeBytes: size, file: current } })
         core.events.resource('volumes', record.id, 'updated')
       }

@@ -1,10 +1,11 @@
-import { createReadStream, readFileSync, watch } from 'node:fs'
+import { createReadStream, readFileSync, type Stats, watch } from 'node:fs'
 import {
   chmod,
   constants,
   copyFile,
   type FileHandle,
   link,
+  lstat,
   mkdir,
   open,
   readdir,
@@ -196,10 +197,18 @@ async function writeAndRename(path: string, content: string | Buffer, mode: numb
   await sync(dirname(path))
 }
 
+const sizesOf = ({ size, blocks }: Stats) => ({ sizeBytes: size, allocatedBytes: blocks * 512 })
+
 /** Length and bytes taken on disk, or undefined when there is no such file. */
 export async function measure(path: string): Promise<{ sizeBytes: number; allocatedBytes: number } | undefined> {
   const info = await unlessMissing(stat(path))
-  return info && { sizeBytes: info.size, allocatedBytes: info.blocks * 512 }
+  return info && sizesOf(info)
+}
+
+/** The same, and also undefined for a symbolic link. */
+export async function measureUnlessLink(path: string): ReturnType<typeof measure> {
+  const info = await unlessMissing(lstat(path))
+  return info === undefined || info.isSymbolicLink() ? undefined : sizesOf(info)
 }
 
 /** Makes a file of this length that takes no space yet, or changes the length of one. Not synced. */

@@ -49,7 +49,7 @@ export async function moveOptions(
     const { storage } = tools
     const { name, path } = await storage.volumeForVm(volumeId)
     const tops = [path, ...snapshotFilesOf(snapshots, volumeId).map(file => file.path)]
-    const layers = await storage.layers.list(volumeId, tops)
+    const layers = await storage.layers.list(volumeId, { paths: tops })
     const needed = new Set(tops.flatMap(top => chainIn(layers, top)))
     const usedBytes = layers.reduce((sum, each) => sum + (needed.has(each.path) ? each.allocatedBytes : 0), 0)
     return { volumeId, name, sizeBytes: (await storage.layers.space(volumeId)).sizeBytes, usedBytes }

@@ -101,7 +101,7 @@ export function createObstacles(
     },
 
     async ofVolumeMove(volumeId, poolId) {
-      const layers = (await storage.layers.list(volumeId)).filter(layer => layer.volumeId === volumeId)
+      const layers = await storage.layers.ownedBy([volumeId])
       const holding = [...records.all()].flatMap(({ id }) => {
         const snapshots = snapshotsWith(parts.snapshots.ofVm(id), [volumeId])
         return snapshots.length > 0 ? [obstacleOf('disk_snapshots', id, snapshots)] : []

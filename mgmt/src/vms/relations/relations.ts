@@ -59,7 +59,7 @@ export function createRelations(
   const layersAround = async (volumeIds: readonly string[]) => {
     const [volumeId = ''] = volumeIds
     const current = await Promise.all(volumeIds.map(async id => (await tools.storage.volumeForVm(id)).path))
-    const chains = await tools.storage.layers.list(volumeId, current)
+    const chains = await tools.storage.layers.list(volumeId, { paths: current })
     const hasFrozen = chains.some(layer => volumeIds.includes(layer.volumeId) && !current.includes(layer.path))
     return hasFrozen ? await tools.storage.layers.list(volumeId) : chains
   }

@@ -100,8 +100,9 @@ async function mergeInto(
   const move = async () => {
     if (isCurrent) await storage.layers.use(volumeId, file)
   }
-  const layers = await storage.layers.list(volumeId)
-  const isOpen = observed?.live?.disks.some(disk => chainIn(layers, disk.path).includes(file.path))
+  const open = observed?.live?.disks.map(disk => disk.path) ?? []
+  const layers = await storage.layers.list(volumeId, { paths: [...open, next.path] })
+  const isOpen = open.some(path => chainIn(layers, path).includes(file.path))
   task.log('Merging')
   if (isOpen) {
     await storage.layers.fit(volumeId, next, file)

@@ -12,9 +12,9 @@ export async function switchedOf(
 ): Promise<Move[]> {
   const switched: Move[] = []
   for (const move of moves) {
-    const layers = await storage.layers.list(move.volumeId)
-    const tops = open ?? [await storage.volumeForVm(move.volumeId)]
-    if (tops.some(({ path }) => chainIn(layers, path).includes(move.next.path))) switched.push(move)
+    const paths = (open ?? [await storage.volumeForVm(move.volumeId)]).map(({ path }) => path)
+    const layers = await storage.layers.list(move.volumeId, { paths })
+    if (paths.some(path => chainIn(layers, path).includes(move.next.path))) switched.push(move)
   }
   return switched
 }

@@ -17,7 +17,7 @@ export async function currentSnapshot({ snapshots, storage }: SnapshotContext, v
   if (frozen.size === 0) return null
   for (const { volumeId } of remainingDisks(vm.config)) {
     const { path } = await storage.volumeForVm(volumeId)
-    const [current, ...below] = chainIn(await storage.layers.list(volumeId, [path]), path)
+    const [current, ...below] = chainIn(await storage.layers.list(volumeId, { paths: [path] }), path)
     const nearest = below.find(path => frozen.has(path))
     if (current !== undefined && nearest !== undefined) return frozen.get(nearest) ?? null
   }

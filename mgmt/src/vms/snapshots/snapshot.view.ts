@@ -8,9 +8,8 @@ import { sizeIn } from './snapshot-cost.rules.ts'
 export async function viewerOf(context: SnapshotContext, records: readonly StoredSnapshot[]) {
   const { storage } = context
   const volumeIds = new Set(records.flatMap(({ config }) => config.disks.map(disk => disk.volumeId)))
-  const byPool = new Map([...volumeIds].map(id => [storage.describeVolume(id)?.poolId, id]))
-  const lists = await Promise.all([...byPool.values()].map(async id => await storage.layers.list(id).catch(() => [])))
-  const layers = lists.flat().filter(({ volumeId }) => volumeIds.has(volumeId))
+  const byPool = Map.groupBy(volumeIds, id => storage.describeVolume(id)?.poolId)
+  const layers = (await Promise.all(byPool.values().map(ids => storage.layers.ownedBy(ids).catch(() => [])))).flat()
   return async (record: StoredSnapshot): Promise<Snapshot> => {
     const { id, phase, createdAt, updatedAt, config } = record
     const { title, description, parentId, memory, scheduled, beforeVirtio, expiresAt, undoesRevert, disks } = config

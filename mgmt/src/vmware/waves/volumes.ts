@@ -46,7 +46,7 @@ export async function matchingCopy({ state, storage }: Observed, planned: Planne
   if (copy === null || !hasSameDisks(copy, planned.disks)) return undefined
   for (const { volumeId } of copy.disks) {
     if (storage.describeVolume(volumeId) === undefined) return undefined
-    if (!(await storage.layers.list(volumeId)).some(layer => layer.volumeId === volumeId)) return undefined
+    if ((await storage.layers.ownedBy([volumeId])).length === 0) return undefined
   }
   return copy
 }

@@ -51,7 +51,7 @@ export function recoveryPoints(context: ReplicationContext, states: ReplicaState
     for (const inPool of byPool.values()) {
       const volumeIds = inPool.map(({ volumeId }) => volumeId)
       const [first = ''] = volumeIds
-      const files = (await storage.layers.list(first)).filter(({ volumeId }) => volumeIds.includes(volumeId))
+      const files = await storage.layers.ownedBy(volumeIds)
       const neededBytes = files.reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0)
       const { spareBytes } = await storage.layers.space(first)
       const advice = 'Keeping the recovery points takes a copy of the disks. Free up space, or fail over without them.'
