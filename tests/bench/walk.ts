@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { CallError } from '../lib/api.ts'
 import { saveArtifact } from '../lib/artifacts.ts'
+import { until } from '../lib/wait.ts'
 import { cpuMicroseconds } from './cpu-time.ts'
 import { type Estate, startEstate } from './estate.ts'
 import { type Figure, figure } from './goals.ts'
@@ -20,6 +21,7 @@ const IDLE_CPU_MS = sized(300_000, 100)
 const ONCE_MS = 3_000
 /** Less CPU time is too little for a ratio. */
 const NOISE_MS = 5
+const QUIET_MS = 50
 const STALL = { goal: '≤ 100 ms', unit: 'ms' }
 
 interface Walked {
@@ -40,12 +42,20 @@ async function idleOf({ service, vms }: Estate): Promise<Walked['idle']> {
   return { percent, stallMs: (await costOf(service, () => delay(IDLE_MS))).stallMs }
 }
 
+/** A round of background work can outlast all runs of a short operation, and would count as its growth. */
+async function untilQuiet({ service }: Estate): Promise<void> {
+  const isQuiet = async () => (await costOf(service, () => delay(QUIET_MS))).cpuMs < QUIET_MS / 5
+  await until('the service is quiet', isQuiet, { deadlineMs: 300_000, everyMs: 0 })
+}
+
 async function walk(estate: Estate): Promise<Walked> {
   const { steps, skipped } = await readsOf(estate.api)
   const walked: Walked = { costs: new Map(), worst: { name: '', stallMs: 0 }, skipped, idle: await idleOf(estate) }
   const measure = async (name: string, step: Step, isRead: boolean) => {
     const least = { stallMs: Number.POSITIVE_INFINITY, cpuMs: Number.POSITIVE_INFINITY }
     for (let run = 0; run < RUNS; run++) {
+      // The first run meets whatever is under way, as a user's request does.
+      if (run > 0) await untilQuiet(estate)
       const { stallMs, cpuMs } = await costOf(estate.service, () => step(run))
       if (stallMs > walked.worst.stallMs) walked.worst = { name, stallMs }
       Object.assign(least, { stallMs: Math.min(least.stallMs, stallMs), cpuMs: Math.min(least.cpuMs, cpuMs) })
