@@ -177,11 +177,15 @@ export function firstSiteStage(context: StageContext): void {
 
     await page.goto('/vms/web?tab=backups')
     const newest = page.getByRole('row').filter({ has: page.getByRole('cell', { name: 'of-vms', exact: true }) })
-    await newest.first().getByRole('button', { name: 'Actions for the backup of' }).click()
-    await page.getByRole('menuitem', { name: 'Delete this and older…' }).click()
-    await page.getByRole('alertdialog', { name: 'Delete 2 backups of web?' }).getByRole('textbox').fill('web')
-    await click('Delete')
-    await expect.poll(() => countOn('of-vms')).toBe(0)
+    // The manual backup does not take the older one of the job with it.
+    for (const left of [1, 0]) {
+      await newest.first().getByRole('button', { name: 'Actions for the backup of' }).click()
+      await page.getByRole('menuitem', { name: 'Delete this and older…' }).click()
+      await page.getByRole('alertdialog', { name: 'Delete 1 backup of web?' }).getByRole('textbox').fill('web')
+      await click('Delete')
+      await expect.poll(() => newest.count()).toBe(left)
+      expect(await countOn('of-vms')).toBe(left)
+    }
     expect(await countOn('Off-site')).toBe(2)
     await untilTasksSucceed()
     await context.api.change('DELETE', '/api/v1/backup-targets/of-vms')

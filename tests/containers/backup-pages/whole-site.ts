@@ -118,7 +118,8 @@ export function wholeSiteStage(hosts: ContainerHosts): void {
     const { metadata } = stopLater(await startSamlProvider(`${hosts.api.url}/api/v1/session/saml/acs`))
     await set('/settings/saml', { enabled: true, name: 'SAML', metadata, otherwise: 'viewer' })
     const proxy = servers.use(await tinyproxy(PROXY_PASSWORD))
-    await set('/settings/proxy', { url: `${HERE}:${proxy.port}`, user: 'ada', password: PROXY_PASSWORD })
+    const login = { user: 'ada', password: PROXY_PASSWORD }
+    await set('/settings/proxy', { url: `${HERE}:${proxy.port}`, ...login, exceptions: [HERE] })
     const { ca: mailCa, ...tls } = await receiverCertificate()
     const { settings: email } = servers.use(await mailReceiver(tls))
     web = servers.use(await webReceiver())
