@@ -40,8 +40,8 @@ onKernelHosts('a host with a small connection table', { name: 'connections' }, h
     expect((await api.call('GET', '/api/v1/', { timeoutMs: 10_000 })).status).toBe(200)
   }
 
-  /** In `uplink`, only the members of a security group are tracked. */
-  async function plug(name: string, network: NetworkName): Promise<void> {
+  /** In `uplink`, only the members of a security group are tracked. Resolves with the address. */
+  async function plug(name: string, network: NetworkName): Promise<string> {
     const address = `${PREFIXES[network]}.${230 + guests++}`
     const nics = [
       { networkId: network, model: 'virtio' as const, ...(network === 'private' && { fixedAddress: address }) },
@@ -58,6 +58,7 @@ onKernelHosts('a host with a small connection table', { name: 'connections' }, h
     await context.run(inside.map(line => `ip -n ${name} ${line}`).join(' && '))
     await context.run(`ovs-vsctl add-port ${bridge} ${name} -- set Interface ${name} ${ids}`)
     await eventually(() => connects(name)).toBe(true)
+    return address
   }
 
   afterEach(async () => {
@@ -80,14 +81,17 @@ onKernelHosts('a host with a small connection table', { name: 'connections' }, h
 
   it.each(Object.keys(PREFIXES) as NetworkName[])('keeps a guest in %s to its share', async network => {
     const [greedy, calm] = [`greedy-${network}`, `calm-${network}`]
-    for (const name of [greedy, calm]) await plug(name, network)
+    const address = await plug(greedy, network)
+    await plug(calm, network)
     await hold(greedy, 1.5 * MAX)
     await eventually(() => connects(greedy)).toBe(false)
     expect(await connects(calm)).toBe(true)
     await expectApi()
     await eventually(alerts).toContain(`${greedy} has too many connections`)
-    expect(await setting('count')).toBeGreaterThanOrEqual(SHARE)
-    expect(await setting('count')).toBeLessThan(2 * SHARE)
+    // The table also has the host's own queries, and the last packets of the guest before.
+    const taken = Number(await context.run(`ovs-appctl dpctl/dump-conntrack | grep -cF 'orig=(src=${address},'`))
+    expect(taken).toBeGreaterThanOrEqual(SHARE)
+    expect(taken).toBeLessThan(1.1 * SHARE)
     expect(await alerts()).not.toContain(`${calm} has too many connections`)
   })
 
