@@ -87,9 +87,11 @@ describe('an appliance and a simulated host', () => {
     const hosts = async () => (await list<Host>(onOther, 'hosts')).map(host => host.name).sort()
     await until('both are listed', async () => (await hosts()).length === 2, { deadlineMs: 60_000 })
     expect(await hosts()).toEqual([HOST_NAME, 'other'])
-    const { members, readOnlyReason } = await onOther.get<Cluster>('/api/v1/cluster')
-    expect(members.find(member => member.name === HOST_NAME)).toMatchObject({ status: 'online', voter: true })
-    expect(readOnlyReason).toBeNull()
+    // An emulated host that has just started etcd may miss the first requests.
+    const cluster = () => onOther.get<Cluster>('/api/v1/cluster')
+    const appliance = async () => (await cluster()).members.find(member => member.name === HOST_NAME)
+    await expect.poll(appliance, { timeout: 60_000, interval: 1_000 }).toMatchObject({ status: 'online', voter: true })
+    expect((await cluster()).readOnlyReason).toBeNull()
   }, 600_000)
 
   it('refuse everybody without a certificate of the cluster', async () => {
