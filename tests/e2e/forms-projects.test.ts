@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { createEdited } from '../lib/edit-forms/edited.ts'
 import type { EditForm } from '../lib/edit-forms/row.ts'
 import { EDIT_FORMS } from '../lib/edit-forms/table.ts'
@@ -87,6 +87,21 @@ it('no page takes what is in another project for deleted', async () => {
   await page.getByRole('row', { name: /^192\.0\.2\.50 mail/ }).waitFor()
   await page.getByRole('link', { name: 'lan', exact: true }).waitFor()
 }, 600_000)
+
+it('no page or form takes for deleted what has not loaded yet', async () => {
+  const { page } = at.visitor
+  await choose('All projects')
+  const lists = /\/api\/v1\/(vms|networks|folders)\?/
+  await page.route(lists, () => {})
+  onTestFinished(() => page.unroute(lists))
+  await page.goto('/vms/web?tab=hardware')
+  await page.getByRole('button', { name: /^Remove.*adapter/ }).waitFor()
+  expect(await page.getByRole('main').textContent()).not.toMatch(MISSING)
+  for (const [, form] of FORMS.filter(([name]) => ['a backup job', 'an alert rule'].includes(name))) {
+    const { frame } = await open(form, async () => {})
+    expect(await frame.textContent()).not.toMatch(MISSING)
+  }
+})
 
 describe('a value that is refused', () => {
   let applied: () => Promise<unknown>

@@ -1,4 +1,5 @@
 import { X } from 'lucide-react'
+import { nameIn } from '../util/name-in.ts'
 import { Combobox, type ComboboxItem } from './Combobox.tsx'
 import { Field } from './Field.tsx'
 
@@ -7,7 +8,8 @@ type Props = {
   hint?: string
   /** In the singular, with its article, and in the plural. */
   nouns: readonly [string, string]
-  items: readonly ComboboxItem[]
+  /** Undefined until they have loaded. */
+  items: readonly ComboboxItem[] | undefined
   /** By default the label of the item. */
   nameOf?: (id: string) => string
   value: readonly string[]
@@ -16,13 +18,14 @@ type Props = {
 
 /** Chooses several items by their names. */
 export function MultiPicker({ label, hint, nouns, items, value, onChange, ...props }: Props) {
-  const { nameOf = (id: string) => items.find(item => item.value === id)?.label ?? '(deleted)' } = props
+  const names = items?.map(item => ({ id: item.value, name: item.label }))
+  const { nameOf = (id: string) => nameIn(names, id) } = props
   return (
     <div className="flex flex-col gap-1.5">
       <Field label={label} hint={hint}>
         <Combobox
           clearOnSelect
-          items={items.filter(item => !value.includes(item.value))}
+          items={items?.filter(item => !value.includes(item.value)) ?? []}
           value={null}
           placeholder={`Choose ${nouns[0]}`}
           onChange={id => id !== null && onChange([...value, id])}

@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import type { InTagProjects } from '../../../../mgmt/src/model/projects/tag-projects.rules.ts'
 import { activeAlerts } from '../../api/alert-queries.ts'
 import { queries } from '../../api/queries.ts'
+import { nameIn } from '../../util/name-in.ts'
 import { useTagProjectsText } from '../vms/TagProjectsField.tsx'
 
 type Selection = Partial<Record<'hostIds' | 'vmIds' | 'poolIds' | 'alertIds' | 'tags', readonly string[]>> &
@@ -9,14 +10,17 @@ type Selection = Partial<Record<'hostIds' | 'vmIds' | 'poolIds' | 'alertIds' | '
 
 /** Names what a rule or silence selects; empty if it applies to everything. */
 export function useSelectionText(): (selection: Selection) => string {
-  const lists = [useQuery(queries.hosts()).data, useQuery(queries.allVms()).data, useQuery(queries.pools()).data]
-  const alerts = useQuery(activeAlerts()).data
-  const names = new Map(lists.flatMap(list => list?.map(({ id, name }) => [id, name] as const) ?? []))
+  const hosts = useQuery(queries.hosts()).data
+  const vms = useQuery(queries.allVms()).data
+  const pools = useQuery(queries.pools()).data
+  const alerts = useQuery(activeAlerts()).data?.map(({ id, title }) => ({ id, name: title }))
   const inProjects = useTagProjectsText()
   return ({ hostIds = [], vmIds = [], poolIds = [], alertIds = [], tags = [], tagProjects }) =>
     [
-      ...alertIds.map(id => alerts?.find(alert => alert.id === id)?.title ?? 'A resolved alert'),
-      ...[...hostIds, ...vmIds, ...poolIds].map(id => names.get(id) ?? (lists.includes(undefined) ? '…' : '(deleted)')),
+      ...alertIds.map(id => nameIn(alerts, id, 'A resolved alert')),
+      ...hostIds.map(id => nameIn(hosts, id)),
+      ...vmIds.map(id => nameIn(vms, id)),
+      ...poolIds.map(id => nameIn(pools, id)),
       ...tags.map(tag => `VMs tagged ${tag}${inProjects({ tags, tagProjects })}`),
     ].join(', ')
 }

@@ -32,7 +32,7 @@ const bodyOf = ({ directoryGroups, ...draft }: ReturnType<typeof draftOf>) => ({
 })
 
 function GroupDialog({ group, onClose }: { group: UserGroup | null; onClose: () => void }) {
-  const items = (useQuery(users()).data ?? []).map(({ name, fullName }) => ({
+  const items = useQuery(users()).data?.map(({ name, fullName }) => ({
     value: name,
     label: name,
     description: fullName,

@@ -18,6 +18,7 @@ import { Card } from '../../ui/Card.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { PropertiesTable } from '../../ui/PropertiesTable.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
+import { NOT_LOADED } from '../../util/name-in.ts'
 import { paths } from '../../util/paths.ts'
 import { ScopePermissions } from '../permissions/ScopePermissions.tsx'
 import { ProjectQuota } from '../usage/ProjectQuota.tsx'
@@ -28,7 +29,7 @@ import { useShareable } from './useShareable.ts'
 
 function Summary({ project: { id, config } }: { project: Project }) {
   const shared = useShareable().map(({ field, label, items }) => {
-    const names = items.flatMap(item => (config[field].includes(item.value) ? item.label : []))
+    const names = items?.flatMap(item => (config[field].includes(item.value) ? item.label : [])) ?? [NOT_LOADED]
     return { label, value: id === DEFAULT_PROJECT_ID && field === 'poolIds' ? 'All' : names.join(', ') || 'None' }
   })
   const subnets = config.reachableSubnets ? config.reachableSubnets.join(', ') || 'None' : 'Not set'

@@ -7,8 +7,8 @@ import { useShownNames } from '../../api/useShownNames.ts'
 export function useShareable() {
   const names = new Map(useProjects().map(({ id, name }) => [id, name]))
   const shown = useShownNames('networks')
-  const choices = (all: readonly { id: string; name: string; projectId?: string | undefined }[] = []) =>
-    all.map(({ id, name, projectId }) => ({
+  const choices = (all: readonly { id: string; name: string; projectId?: string | undefined }[] | undefined) =>
+    all?.map(({ id, name, projectId }) => ({
       value: id,
       label: name,
       description: projectId && `In ${names.get(projectId)}`,

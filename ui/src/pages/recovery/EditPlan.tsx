@@ -15,6 +15,7 @@ import { IconButton } from '../../ui/IconButton.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { MultiPicker } from '../../ui/MultiPicker.tsx'
 import { Select } from '../../ui/Select.tsx'
+import { nameIn } from '../../util/name-in.ts'
 import { byName } from '../../util/sort.ts'
 import { optionOf } from '../backups/backup-labels.ts'
 import { NumberField, Section } from '../backups/FormDialog.tsx'
@@ -57,7 +58,7 @@ function Groups({ value, standbys, onChange, plan }: Editing<Group> & { plan: Re
             label="Standby VMs"
             nouns={['a standby VM', 'standby VMs']}
             items={free.toSorted(byName).map(optionOf)}
-            nameOf={id => known.find(each => each.id === id)?.name ?? '(deleted)'}
+            nameOf={id => nameIn(known, id)}
             value={group.standbyVmIds}
             onChange={standbyVmIds => change({ standbyVmIds })}
           />

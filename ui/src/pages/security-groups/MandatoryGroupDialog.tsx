@@ -1,17 +1,15 @@
 import type { SecurityGroup } from '../../../../mgmt/api-types.ts'
 import { DEFAULT_PROJECT_ID } from '../../../../mgmt/src/core/api/project-id.ts'
-import { useProjects } from '../../api/access-queries.ts'
 import type { Tagged } from '../../api/client.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useNavigateTo } from '../../components/Link.tsx'
 import { useForm } from '../../forms/useForm.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { MultiPicker } from '../../ui/MultiPicker.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { paths } from '../../util/paths.ts'
-import { byName } from '../../util/sort.ts'
+import { ProjectsPicker } from '../projects/ProjectsPicker.tsx'
 import { securityApi } from './security-api.ts'
 
 const SCOPES = [
@@ -29,7 +27,6 @@ const bodyOf = (draft: ReturnType<typeof draftOf>) => ({ ...draft, name: draft.n
 
 /** Creates a mandatory group, or changes its projects. */
 export function MandatoryGroupDialog({ existing, onClose }: { existing?: Tagged<SecurityGroup>; onClose: () => void }) {
-  const projects = useProjects().toSorted(byName)
   const go = useNavigateTo()
 
   const form = useForm({
@@ -64,10 +61,8 @@ export function MandatoryGroupDialog({ existing, onClose }: { existing?: Tagged<
         value={mandatory.scope}
         onChange={scope => form.change({ mandatory: { scope, projectIds: [] } })}
       />
-      <MultiPicker
+      <ProjectsPicker
         label={mandatory.scope === 'only' ? 'Projects' : 'Except'}
-        nouns={['a project', 'projects']}
-        items={projects.map(project => ({ value: project.id, label: project.name }))}
         value={mandatory.projectIds}
         onChange={projectIds => form.change({ mandatory: { ...mandatory, projectIds } })}
       />

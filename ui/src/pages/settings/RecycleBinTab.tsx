@@ -1,6 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
 import type { RecycleBinSettings } from '../../../../mgmt/api-types.ts'
-import { useProjects } from '../../api/access-queries.ts'
 import { useDenied } from '../../api/can.ts'
 import { api, getTagged, type Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
@@ -10,11 +9,10 @@ import { useForm } from '../../forms/useForm.ts'
 import { Card } from '../../ui/Card.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { MultiPicker } from '../../ui/MultiPicker.tsx'
+import { ProjectsPicker } from '../projects/ProjectsPicker.tsx'
 
 function RecycleBinForm({ current }: { current: Tagged<RecycleBinSettings> }) {
   const denied = useDenied('settings:write')
-  const projects = useProjects()
   const form = useForm({
     resource: current,
     read: () => getTagged('/settings/recycle-bin'),
@@ -34,10 +32,8 @@ function RecycleBinForm({ current }: { current: Tagged<RecycleBinSettings> }) {
       >
         <Input inputMode="numeric" suffix="hours" {...form.text('hours')} />
       </Field>
-      <MultiPicker
+      <ProjectsPicker
         label="Projects without a recycle bin"
-        nouns={['a project', 'projects']}
-        items={projects.map(({ id, name }) => ({ value: id, label: name }))}
         value={form.draft.exemptProjectIds}
         onChange={exemptProjectIds => form.change({ exemptProjectIds })}
       />

@@ -56,9 +56,9 @@ export function whyNotGrant(draft: Draft): string | null {
 /** The fields for what another site may do at this one. */
 export function GrantFields({ value, onChange }: { value: Draft; onChange: (part: Partial<Draft>) => void }) {
   const { role, takesReplicas, poolIds, failback } = value
-  const pools = useQuery(queries.pools()).data ?? []
-  const onlyPool = pools.length === 1 && { poolIds: pools.map(({ id }) => id) }
-  const items = pools.toSorted(byName).map(({ id, name, state }) => ({
+  const pools = useQuery(queries.pools()).data
+  const onlyPool = pools?.length === 1 && { poolIds: pools.map(({ id }) => id) }
+  const items = pools?.toSorted(byName).map(({ id, name, state }) => ({
     value: id,
     label: name,
     description: `${formatBytes(state.availableBytes)} free`,

@@ -2,9 +2,9 @@ import { ALL_PROJECTS, ONLY_DEFAULT } from '../../../../mgmt/src/model/projects/
 import type { TagProjects } from '../../../../mgmt/src/model/projects/tag-projects.schema.ts'
 import { useProjects } from '../../api/access-queries.ts'
 import { Field } from '../../ui/Field.tsx'
-import { MultiPicker } from '../../ui/MultiPicker.tsx'
 import { Select } from '../../ui/Select.tsx'
-import { byName } from '../../util/sort.ts'
+import { nameIn } from '../../util/name-in.ts'
+import { ProjectsPicker } from '../projects/ProjectsPicker.tsx'
 
 const SCOPES = [
   { value: 'only', label: 'Selected projects' },
@@ -18,7 +18,7 @@ type Props = {
 
 /** The projects in which tags select VMs. It is left out while there is no tag, or only one project. */
 export function TagProjectsField({ selection: { tags, tagProjects = ALL_PROJECTS }, onChange }: Props) {
-  const projects = useProjects().toSorted(byName)
+  const projects = useProjects()
   if (tags.length === 0 || projects.length < 2) return null
   return (
     <div className="col-span-full grid items-start gap-3 sm:grid-cols-2">
@@ -29,10 +29,8 @@ export function TagProjectsField({ selection: { tags, tagProjects = ALL_PROJECTS
           onChange={scope => onChange({ tagProjects: scope === 'only' ? ONLY_DEFAULT : ALL_PROJECTS })}
         />
       </Field>
-      <MultiPicker
+      <ProjectsPicker
         label={tagProjects.scope === 'only' ? 'Projects' : 'Except'}
-        nouns={['a project', 'projects']}
-        items={projects.map(({ id, name }) => ({ value: id, label: name }))}
         value={tagProjects.projectIds}
         onChange={projectIds => onChange({ tagProjects: { ...tagProjects, projectIds: [...projectIds] } })}
       />
@@ -45,7 +43,7 @@ export function useTagProjectsText(): (selection: Props['selection']) => string 
   const projects = useProjects()
   return ({ tags, tagProjects: { scope, projectIds } = ALL_PROJECTS }) => {
     if (tags.length === 0 || projects.length < 2) return ''
-    const names = projectIds.map(id => projects.find(each => each.id === id)?.name ?? '(deleted)').join(', ')
+    const names = projectIds.map(id => nameIn(projects, id)).join(', ')
     return scope === 'only' ? ` in ${names}` : ` in all projects${names && ` except ${names}`}`
   }
 }

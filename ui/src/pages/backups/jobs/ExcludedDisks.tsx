@@ -6,6 +6,7 @@ import { queries } from '../../../api/queries.ts'
 import { Combobox } from '../../../ui/Combobox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
+import { nameIn } from '../../../util/name-in.ts'
 
 type Config = BackupJob['config']
 type Excluded = NonNullable<Config['excludedDisks']>
@@ -14,7 +15,7 @@ const keyOf = ({ vmId, id }: Excluded[number]) => `${vmId} ${id}`
 
 export function ExcludedDisks({ config, onChange }: { config: Config; onChange: (disks: Excluded) => void }) {
   const { excludedDisks: excluded = [] } = config
-  const vms = useQuery(queries.allVms()).data ?? []
+  const { data: vms = [], isSuccess: hasVms } = useQuery(queries.allVms())
   const selectedIds = new Set(selectVms(config, vms, useQuery(queries.allFolders()).data ?? []).map(({ id }) => id))
   const disks = vms.flatMap(vm =>
     vm.config.disks.map(({ id, name, sizeGiB }, index) => ({
@@ -23,6 +24,7 @@ export function ExcludedDisks({ config, onChange }: { config: Config; onChange: 
       label: `${vm.name}: ${name ?? `disk ${index + 1}`}${sizeGiB === undefined ? '' : ` (${sizeGiB} GiB)`}`,
     })),
   )
+  const names = hasVms ? disks.map(({ value, label }) => ({ id: value, name: label })) : undefined
   const offered = disks.filter(({ disk, value }) => selectedIds.has(disk.vmId) && !excluded.map(keyOf).includes(value))
   const add = (key: string | null) =>
     onChange([...excluded, ...offered.filter(({ value }) => value === key).map(({ disk }) => disk)])
@@ -43,7 +45,7 @@ export function ExcludedDisks({ config, onChange }: { config: Config; onChange: 
       {excluded.length > 0 && (
         <ul aria-label="Excluded disks" className="flex flex-wrap gap-x-3 gap-y-1">
           {excluded.map(entry => {
-            const label = disks.find(({ value }) => value === keyOf(entry))?.label ?? 'A disk that no longer exists'
+            const label = nameIn(names, keyOf(entry), 'A disk that no longer exists')
             return (
               <li key={keyOf(entry)} className="flex items-center gap-1">
                 {label}

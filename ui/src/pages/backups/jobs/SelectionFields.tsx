@@ -9,6 +9,7 @@ import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { RadioCards } from '../../../ui/RadioCards.tsx'
+import { NOT_LOADED } from '../../../util/name-in.ts'
 import { plural } from '../../../util/units.ts'
 import { VmPicker } from '../../cluster/placement/VmPicker.tsx'
 import { TagInput } from '../../vms/TagInput.tsx'
@@ -30,7 +31,7 @@ const SCOPES = [
 ] as const
 
 export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Props) {
-  const folders = useQuery(queries.allFolders()).data ?? []
+  const { data: folders = [], isSuccess: hasFolders } = useQuery(queries.allFolders())
   const [showsAll, setShowsAll] = useState(false)
   const selected = selectVms(value, useQuery(queries.allVms()).data ?? [], folders).filter(
     vm => !(onlySome && vm.config.template),
@@ -45,7 +46,8 @@ export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Prop
     .join(', ')
   const labelOf = (id: string) => {
     const folder = folders.find(each => each.id === id)
-    return folder ? inProject(folderPath(folders, id), folder) : 'A deleted folder'
+    if (folder) return inProject(folderPath(folders, id), folder)
+    return hasFolders ? 'A deleted folder' : NOT_LOADED
   }
   const folderIds = [...new Set([...folders.map(({ id }) => id), ...value.folderIds])]
   const toggle = (id: string, isOn: boolean) =>

@@ -14,6 +14,7 @@ import { Card } from '../../../ui/Card.tsx'
 import { CopyText } from '../../../ui/CopyText.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
 import { SimpleTable } from '../../../ui/SimpleTable.tsx'
+import { nameIn } from '../../../util/name-in.ts'
 import { paths } from '../../../util/paths.ts'
 import { type VmNic, vmApi } from '../vm-api.ts'
 import { AddNic } from './AddNic.tsx'
@@ -33,7 +34,7 @@ export function NetworkCard({ vm }: { vm: Vm }) {
   const denied = useDenied('vms:write')
   const networks = useQuery(queries.allNetworks()).data
   const addresses = useAddresses(vm)
-  const networkName = (nic: VmNic) => networks?.find(network => network.id === nic.networkId)?.name ?? 'Unknown network'
+  const networkName = (nic: VmNic) => nameIn(networks, nic.networkId, 'Unknown network')
   const remove = useAction({
     title: 'Remove the network adapter',
     run: (nic: VmNic) => vmApi.removeNic(vm.id, nic.id),

@@ -32,7 +32,7 @@ function RuleHosts({ rule, draft }: { rule: VmwareMappingItem; draft: Draft }) {
     <MultiPicker
       label={`Hosts for ${rule.name}`}
       nouns={['a host', 'hosts']}
-      items={useComputeHosts()?.map(({ id, name }) => ({ value: id, label: name })) ?? []}
+      items={useComputeHosts()?.map(({ id, name }) => ({ value: id, label: name }))}
       value={value === '' || value === 'none' ? [] : value.split(',')}
       onChange={ids => onChange(ids.join() || 'none')}
     />
