@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { newId } from '../core/lib/id.ts'
 import type { Store } from '../core/store/store.ts'
@@ -8,7 +8,7 @@ import { loseQuorum } from '../testing/lose-quorum.ts'
 import { clusterOf } from '../testing/networks.ts'
 import { storedMember, storedValue } from '../testing/stored-values.ts'
 import type { NetworkUsagePort } from '../vms/vm.port.ts'
-import { createSimNetworks, type SimNetworkOptions } from './network.driver.sim.ts'
+import { createSimNetworks, type SimAdapter, type SimNetworkOptions } from './network.driver.sim.ts'
 import type { NetworkConfig } from './network.schema.ts'
 import { createNetworkService } from './network.service.ts'
 import { networkRecords } from './network.store.ts'
@@ -28,6 +28,30 @@ it('leases are read at a limited rate, however often guests change them', async 
   }
   await expect.poll(() => reads).toBeGreaterThan(0)
   expect(reads).toBeLessThan(10)
+})
+
+it('security groups are planned again when a lease changes, and not when the same leases are read', async () => {
+  const adapters: SimAdapter[] = []
+  await using t = await make({ adapters: () => adapters }, 60_000)
+  const [vmId, mac, { id: networkId }] = [newId(), '52:54:00:00:00:01', await t.byName('nat')]
+  const put = (kind: string, id: string, config: object) =>
+    ({ op: 'put', key: recordKey(kind, id), value: storedValue(kind, 'web', t.core.hostId, config) }) as const
+  await t.core.store.commit([
+    put('vms', vmId, { nics: [{ id: newId(), mac, networkId, model: 'virtio' }] }),
+    put('security-groups', newId(), { description: '', mode: 'enforce', vmIds: [vmId], tags: [], rules: [] }),
+  ])
+  const addresses = () => t.overlay.applied?.policy?.groups[0]?.addresses
+  await expect.poll(addresses).toEqual([])
+  adapters.push({ networkId, mac, hostName: 'web' })
+  t.driver.adaptersChanged()
+  await expect.poll(addresses).toHaveLength(1)
+
+  const [leases, apply] = [vi.spyOn(t.driver, 'leases'), vi.spyOn(t.overlay, 'apply')]
+  for (const reads of [1, 2]) {
+    t.driver.adaptersChanged()
+    await expect.poll(() => leases.mock.calls.length).toBe(reads)
+  }
+  expect(apply).not.toHaveBeenCalled()
 })
 
 it('a start without quorum removes unfinished networks as soon as commits work', async () => {

@@ -71,7 +71,7 @@ export function createNetworkService(
   const core = { ...parent, workers }
   const records = networkRecords(core)
   const policies = policyStore(core.store)
-  const watch = createNetworkWatch(core, driver)
+  const watch = createNetworkWatch(core, driver, () => overlay.leasesChanged())
   const shield = createShield(core, driver)
   const overlay = createOverlayService(
     core,
@@ -243,7 +243,7 @@ export function createNetworkService(
       title: 'Reading DHCP leases',
       everyMs: checkEveryMs,
       pauseMs: LEASES_PAUSE_MS,
-      run: async () => await watch.refreshLeases(await readySpecs()).finally(overlay.leasesChanged),
+      run: async () => await watch.refreshLeases(await readySpecs()),
     })
     await shield.follow()
     await overlay.start()

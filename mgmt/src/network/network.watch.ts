@@ -25,7 +25,7 @@ const UNKNOWN: ObservedNetwork = { up: false, problem: 'It has not been set up y
 
 const isWell = (state: ObservedNetwork) => state.up && state.problem === null
 
-export function createNetworkWatch(core: Core, driver: NetworkDriver): NetworkWatch {
+export function createNetworkWatch(core: Core, driver: NetworkDriver, onLeaseChange: () => void): NetworkWatch {
   const states = new Map<string, ObservedNetwork>()
   const leases = new Map<string, readonly Lease[]>()
   /** Addresses by MAC, built on demand: a list of VMs looks up thousands. */
@@ -100,8 +100,10 @@ export function createNetworkWatch(core: Core, driver: NetworkDriver): NetworkWa
             .join()
         const changed = places(now) !== places(leases.get(spec.id) ?? [])
         leases.set(spec.id, now)
+        if (!changed) continue
         byMac = undefined
-        if (changed) core.events.resource('networks', spec.id, 'updated')
+        core.events.resource('networks', spec.id, 'updated')
+        onLeaseChange()
       }
     },
   }
