@@ -34,7 +34,7 @@ export interface StoredLoad {
 
 export interface MetricsArchive {
   /** `time` in Unix seconds. `values` in the order of the subject's series, NaN for unknown ones. */
-  add(subject: string, time: number, values: readonly number[]): void
+  add(subject: string, time: number, values: ArrayLike<number>): void
   /** The values from `from` until before `to`, in Unix seconds, with null for gaps. Series without a name are skipped. */
   read(subject: string, series: readonly (string | undefined)[], from: number, to: number): Metrics
   forget(subject: string): void
@@ -170,9 +170,7 @@ export function openMetricsArchive(path: string, log: Logger, trustedNow = () =>
       const slots = pending.get(subject) ?? new Slots(SLOTS, values.length)
       pending.set(subject, slots)
       const slot = Math.floor(((time % HOUR) * SLOTS) / HOUR)
-      values.forEach((value, series) => {
-        slots.add(slot, series, value)
-      })
+      for (let series = 0; series < values.length; series++) slots.add(slot, series, values[series] as number)
     },
 
     read(subject, series, from, to) {

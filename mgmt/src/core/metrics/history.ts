@@ -23,12 +23,15 @@ export class History<Series extends string> {
   readonly #columns = new Map<string, Float32Array>()
   /** The time of the first point in memory, by subject. */
   readonly #since = new Map<string, number>()
+  /** The point that is being written. It is reused, because thousands are written every few seconds. */
+  readonly #values: Float64Array
   #next = 0
   #length = 0
 
   constructor(series: readonly Series[], archive: MetricsArchive) {
     this.#series = series
     this.#archive = archive
+    this.#values = new Float64Array(series.length)
   }
 
   /** `time` in Unix seconds, increasing. Those that are not in `points` get a gap. */
@@ -87,11 +90,12 @@ export class History<Series extends string> {
     }
     const columns = this.#columns.get(id)
     if (columns === undefined) return
-    const values = this.#series.map(name => point?.[name] ?? Number.NaN)
+    const values = this.#values
+    for (let index = 0; index < values.length; index++) {
+      values[index] = point?.[this.#series[index] as Series] ?? Number.NaN
+      columns[index * CAPACITY + this.#next] = values[index] as number
+    }
     if (point !== undefined) this.#archive.add(id, time, values)
-    values.forEach((value, index) => {
-      columns[index * CAPACITY + this.#next] = value
-    })
   }
 
   #positionOf(back: number): number {

@@ -5,11 +5,15 @@ export const tagKey = (tag: string): string => tag.toLowerCase()
 
 export function hasTag(tags: readonly string[], tag: string): boolean {
   const wanted = tagKey(tag)
-  return tags.some(each => tagKey(each) === wanted)
+  for (const each of tags) if (tagKey(each) === wanted) return true
+  return false
 }
 
-export const hasAnyTag = (tags: readonly string[], wanted: readonly string[]): boolean =>
-  wanted.some(tag => hasTag(tags, tag))
+/** Every job, schedule and rule asks this of every VM all day, so it allocates nothing. */
+export function hasAnyTag(tags: readonly string[], wanted: readonly string[]): boolean {
+  for (const tag of wanted) if (hasTag(tags, tag)) return true
+  return false
+}
 
 export const withoutTags = (tags: readonly string[], unwanted: readonly string[]): string[] =>
   tags.filter(tag => !hasTag(unwanted, tag))

@@ -50,10 +50,11 @@ export const OPTION_NAMES: Record<keyof Options, string> = {
   pciDevices: 'PCI devices',
 }
 
-export const withPresets = (options: { [K in keyof Options]?: Options[K] | undefined }): Options => ({
-  ...OPTION_PRESETS,
-  ...chosenOptions(options),
-})
+export function withPresets(options: { [K in keyof Options]?: Options[K] | undefined }): Options {
+  const all = { ...OPTION_PRESETS }
+  for (const key of OPTIONS) if (options[key] !== undefined) Object.assign(all, { [key]: options[key] })
+  return all
+}
 
 /** The options that differ from the presets. */
 export const chosenOptions = (options: { [K in keyof Options]?: Options[K] | undefined }): Partial<Options> =>
