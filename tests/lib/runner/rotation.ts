@@ -44,7 +44,7 @@ export function filesInRotation(): string[] {
 }
 
 /** Joins a second host, boots one from another, or boots several disks at once. */
-const SEVERAL_HOSTS = /\b(bootAndJoin|formCluster|onKernelHosts)\(|'netboot-next'|\bpowercutStage\b/
+const SEVERAL_HOSTS = /\b(bootAndJoin|formCluster|onKernelHosts|SimService\.start)\(|'netboot-next'|\bpowercutStage\b/
 
 function jobOf({ file, last, seconds }: Entry): Job {
   const { project, path, isEmulated, batchWorkers } = sourceOf(file)
