@@ -42,7 +42,7 @@ import { benchThreads } from './threads.ts'
 import { benchTwoHosts } from './two-hosts.ts'
 import { benchUi } from './ui.ts'
 import { benchVsphere } from './vsphere.ts'
-import { benchWalk } from './walk.ts'
+import { benchIdleEstate, benchWalk } from './walk.ts'
 import { benchWrites } from './writes.ts'
 
 /**
@@ -62,6 +62,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   map: benchMap,
   vms: benchManyVms,
   walk: benchWalk,
+  'idle-estate': benchIdleEstate,
   losses: benchLosses,
   'guest-health': benchGuestHealth,
   terraform: benchTerraform,

@@ -33,13 +33,17 @@ interface Walked {
   idle: { percent: number; stallMs: number }
 }
 
-async function idleOf({ service, vms }: Estate): Promise<Walked['idle']> {
+async function idlePercent({ service }: Estate, windowMs: number): Promise<number> {
   await delay(SETTLE_MS)
   const [began, before] = [performance.now(), cpuMicroseconds(service.pid)]
-  await delay(vms === SMALL ? IDLE_CPU_MS : IDLE_MS)
-  const percent = (cpuMicroseconds(service.pid) - before) / (performance.now() - began) / 10
+  await delay(windowMs)
+  return (cpuMicroseconds(service.pid) - before) / (performance.now() - began) / 10
+}
+
+async function idleOf(estate: Estate): Promise<Walked['idle']> {
+  const percent = await idlePercent(estate, IDLE_MS)
   // Watching the event loop costs CPU time, so it has a window of its own.
-  return { percent, stallMs: (await costOf(service, () => delay(IDLE_MS))).stallMs }
+  return { percent, stallMs: (await costOf(estate.service, () => delay(IDLE_MS))).stallMs }
 }
 
 /** A round of background work can outlast all runs of a short operation, and would count as its growth. */
@@ -154,17 +158,6 @@ function figuresOf(small: Walked, large: Walked): Figure[] {
       small.costs.get(FLOOD)?.stallMs ?? Number.NaN,
       { atMost: 50 },
     ),
-    figure(
-      {
-        key: 'walk.idle',
-        what: `CPU of the idle service with ${SMALL} VMs`,
-        goal: '≤ 2.5 % of a core',
-        unit: '%',
-        note: 'all threads, with the simulated hypervisor',
-      },
-      small.idle.percent,
-      { atMost: 2.5 },
-    ),
   ]
 }
 
@@ -187,4 +180,12 @@ export async function benchWalk(): Promise<Figure[]> {
     saveArtifact('bench-walk.tsv', tableOf(small, large))
     return [...figuresOf(small, large), ...(await benchClients(estate))]
   })
+}
+
+/** The smaller estate of the walk, without requests. */
+export async function benchIdleEstate(): Promise<Figure[]> {
+  const percent = await withEstate(SMALL, estate => idlePercent(estate, IDLE_CPU_MS))
+  const what = `CPU of the idle service with ${SMALL} VMs`
+  const note = 'all threads, with the simulated hypervisor'
+  return [figure({ key: 'walk.idle', what, goal: '≤ 2.5 % of a core', unit: '%', note }, percent, { atMost: 2.5 })]
 }
