@@ -24,7 +24,7 @@ import {
   startConsoleWriter,
 } from './menu/index.ts'
 import { poolKind } from './storage/storage.kind.ts'
-import { collectBuffersEarly, heapTrimmer } from './system/garbage-collection.ts'
+import { collectBuffersEarly, heapTrimmer, suitHeapTo } from './system/garbage-collection.ts'
 import { runUnit, stopWaitingForJobs } from './system/systemd/systemctl.ts'
 import { notify, readSupervision } from './system/systemd/systemd-notify.ts'
 
@@ -196,6 +196,12 @@ async function start(config: Config, { setupCodeFile }: ServeOptions): Promise<(
     collectBuffersEarly()
     deps.core.workers.add('free-memory', { title: 'Releasing unused memory', everyMs: TRIM_MS, run: heapTrimmer() })
   }
+  deps.core.workers.add('heap-size', {
+    title: 'Adapting the memory of the service to the number of VMs',
+    everyMs: TRIM_MS,
+    atOnce: true,
+    run: () => suitHeapTo(deps.features.vms.service.records().length),
+  })
   announce(deps, log)
   const proving = new AbortController()
   reportHealthy(deps, proving.signal).catch(error => {
