@@ -12,8 +12,11 @@ export interface Subnet {
   prefix: number
 }
 
-/** Leading zeros are rejected, because other programs read them as octal. */
-export const isAddress = (text: string): boolean => ipaddr.IPv4.isValidFourPartDecimal(text)
+/**
+ * Leading zeros are rejected, because other programs read them as octal. The pattern comes first, because ipaddr.js
+ * rejects a text by catching an exception, which is too slow for the 10,000 IPv6 addresses of a security group.
+ */
+export const isAddress = (text: string): boolean => /^[\d.]+$/.test(text) && ipaddr.IPv4.isValidFourPartDecimal(text)
 
 export function isSubnet(text: string): boolean {
   const [address = '', prefix = '', ...rest] = text.split('/')
