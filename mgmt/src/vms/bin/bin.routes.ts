@@ -19,12 +19,14 @@ import {
   RecycleBinSettings,
   UndoPeriod,
 } from '../../storage/bin/bin.schema.ts'
-import type { VmBin } from './bin.service.ts'
+import type { BinAction, VmBin } from './bin.service.ts'
 
 /** `/deleted-items`: the recycle bin. */
 export function binRoutes(service: VmBin, bin: BinPort): Routes {
-  const hostOf = ({ params }: FastifyRequest) => service.hostOf((params as { id: string }).id)
-  const ofItem = { sites: 'open', members: 'resource', servedBy: 'compute', hostOf } as const
+  const onItsHost = (action: BinAction) => {
+    const hostOf = ({ params }: FastifyRequest) => service.hostOf((params as { id: string }).id, action)
+    return { sites: 'open', members: 'resource', servedBy: 'compute', hostOf } as const
+  }
   return api => {
     const { route, task } = operationsOf(api, 'deleted-items')
 
@@ -59,7 +61,7 @@ export function binRoutes(service: VmBin, bin: BinPort): Routes {
       body: DeletedItemRestore,
       response: { 200: DeletedItemPreview, 202: TaskAccepted },
       permission: 'vms:write',
-      ...ofItem,
+      ...onItsHost('restore'),
       audit: 'deleted-item.restore',
       dryRun: true,
       run: async ({ id, body, by, request, reply }) => {
@@ -73,7 +75,7 @@ export function binRoutes(service: VmBin, bin: BinPort): Routes {
       operationId: 'deleteDeletedItem',
       summary: 'Delete an item in the recycle bin for good',
       permission: 'vms:purge',
-      ...ofItem,
+      ...onItsHost('purge'),
       audit: 'deleted-item.purge',
       about: 'id',
       run: ({ id, by }) => bin.purge(id, by),

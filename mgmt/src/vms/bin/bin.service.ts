@@ -15,6 +15,8 @@ import { keepingVm, undoHoursOf } from './keep-vm.ts'
 import { planReplaced, planVolume } from './restore-disks.ts'
 import { planVm } from './restore-vm.ts'
 
+export type BinAction = 'restore' | 'purge'
+
 /** The part of the recycle bin that knows VMs. Storage keeps its entries, and purges them. */
 export interface VmBin {
   readonly usage: BinUsagePort
@@ -24,7 +26,7 @@ export interface VmBin {
   /** Throws why the entry cannot be restored. */
   plan(id: string, wanted: DeletedItemRestore, by: Requestor): Promise<PlannedUndo>
   /** The host that restores or purges an entry; undefined when any has to stand in. */
-  hostOf(id: string): Promise<string | undefined>
+  hostOf(id: string, action: BinAction): Promise<string | undefined>
 }
 
 export function createVmBin(
@@ -77,11 +79,12 @@ export function createVmBin(
       return await (type === 'vm' ? planVm : planReplaced)(context, entry, saved, wanted, by)
     },
 
-    async hostOf(id) {
+    async hostOf(id, action) {
       const entry = bin.all().find(each => each.id === id)
       if (entry === undefined) return undefined
-      // Disks go back to the host that has their VM by now.
-      const vmHostId = (await bin.isPortable(entry)) ? records.find(entry.config.vm?.id ?? '')?.hostId : undefined
+      // Disks go back to the host that has their VM by now, but their owner erases them.
+      const followsVm = action === 'restore' && (await bin.isPortable(entry))
+      const vmHostId = followsVm ? records.find(entry.config.vm?.id ?? '')?.hostId : undefined
       for (const hostId of [vmHostId, entry.hostId]) if (hostId && (await responds(hostId))) return hostId
       return undefined
     },
