@@ -92,7 +92,7 @@ export const OPERATIONS = {
     after: reverted,
   },
   'repair a revert after a failover': {
-    kinds: ['vm.repair', 'vm.arrive', 'vm.take-over'],
+    kinds: ['vm.repair', 'vm.take-over'],
     power: 'restarts',
     begin: async vm => await vm.cluster.takeOver(await vm.cutPowerAt('lead', () => vm.revert('base'))),
     run: async ({ host, service }) =>
