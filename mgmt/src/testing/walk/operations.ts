@@ -157,7 +157,7 @@ export const OPERATIONS = {
 
   'migrate live': { kinds: ['vm.migrate'], run: vm => migrate(vm, { live: true }) },
   'migrate with a shutdown': {
-    kinds: ['vm.migrate'],
+    kinds: ['vm.migrate', 'vm.arrive'],
     power: 'restarts',
     run: vm => migrate(vm, { shutDown: true, start: true }),
   },
