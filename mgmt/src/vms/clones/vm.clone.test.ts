@@ -113,7 +113,8 @@ test.each([true, false])(
     await s.t.ended(s.t.service.power(s.id, 'start', BY))
     const limits = { iops: 500 }
     await s.t.service.updateDisk(s.id, s.t.service.get(s.id).vm.config.disks[0]?.id ?? '', { limits })
-    expect((await s.clone({ name: 'copy', linked, start: true })).error).toBeNull()
+    // Once the agent of the original has reported, a clone gets a new identity by default, and restarts for it.
+    expect((await s.clone({ name: 'copy', linked, start: true, customise: false })).error).toBeNull()
     const copy = s.byName('copy')
     expect(await s.read(copy)).toEqual([1, 1])
     await s.write(copy, 2)
