@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
@@ -205,7 +206,12 @@ test('the voting host of two shuts down, and the other suspends self-fencing unt
   const { id } = await find('stays', bravo)
   // A simulated host starts with its VMs running.
   await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: true, vmIds: [id] })
+  // Alpha has not noticed yet that bravo is back, and bravo is slower than a shutdown.
+  const { store } = bravo.deps.core
+  const commit = store.commit.bind(store)
+  store.commit = (...args) => delay(2_000).then(() => commit(...args))
   await alpha.close()
+  store.commit = commit
   await expect.poll(async () => (await bravo.cluster()).readOnlyReason, SOON).not.toBeNull()
   expect(await runningOn(bravo)).toContain('stays')
   const problem = expect.stringContaining('planned downtime of alpha')

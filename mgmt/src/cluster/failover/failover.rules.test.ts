@@ -9,6 +9,7 @@ import {
   takeOverDelay,
   type Watch,
   watchLeases,
+  wouldPause,
 } from './failover.rules.ts'
 
 const members = (voters: string) => [...'abcde'].map(id => ({ id, voter: voters.includes(id) }))
@@ -43,6 +44,18 @@ test('a voter that has failed does not count towards the quorum', () => {
 
 const guard = { orderId: '', sentAt: 0, takeOverMs: 35_000, hasHardwareWatchdog: true, isUnattended: false }
 const renewed = (hostId: string, second: number): SeenLease => ({ hostId, turn: `${hostId}${second}`, guard })
+
+test.each([
+  ['has just renewed its lease', {}, 2, true],
+  ['is back after a long time, before the watch has seen it', { turn: 'new' }, 600, true],
+  ['has been silent for a long time', {}, 600, false],
+  ['has suspended self-fencing', { yields: false }, 2, false],
+  ['has been powered off by another', { turn: 'new', fenced: true as const }, 2, false],
+])('whether a planned downtime waits for a host that %s', (_, change, second, expected) => {
+  const lease = { ...renewed('a', 0), yields: true }
+  const watch = watchLeases(new Map(), { hostId: 'b', now: 0 }, [lease], TIMES)
+  expect(wouldPause({ ...lease, ...change }, watch, second * 1000, TIMES)).toBe(expected)
+})
 
 /** The first second at which `b` takes over VMs, and of which hosts. It sees these leases at each second. */
 function firstFailover(leasesAt: (second: number) => SeenLease[]): [number, ...string[]] | undefined {

@@ -131,6 +131,12 @@ export function watchLeases(before: Watch, observer: Observer, leases: readonly 
 const silenceOf = (watch: Watch, hostId: string, now: number): number =>
   now - (watch.get(hostId)?.since ?? Number.NEGATIVE_INFINITY)
 
+/** Whether a host would pause VMs without quorum. One whose lease has long been unchanged has done so, or is off. */
+export function wouldPause(lease: SeenLease & Pick<Lease, 'yields'>, watch: Watch, now: number, times: Times): boolean {
+  const hasChanged = watch.get(lease.hostId)?.lease.turn !== lease.turn
+  return lease.yields && !lease.fenced && (hasChanged || silenceOf(watch, lease.hostId, now) < times.pauseMs)
+}
+
 /** How long a lease has to stay unchanged before its VMs may be taken over. */
 export const takeOverDelayOf = ({ guard }: Pick<Lease, 'guard'>, times: Times): number =>
   guard?.takeOverMs ?? times.unguarded.takeOverMs

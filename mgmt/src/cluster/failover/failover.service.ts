@@ -10,17 +10,18 @@ import type { FailoverSettings, FailoverState, Lease } from '../../model/members
 import { vmKind } from '../../model/vms/vm.kind.ts'
 import type { RegistrationPort } from '../../storage/fencing/fence.port.ts'
 import type { PoolAccessPort } from '../../storage/storage.port.ts'
+import type { Cluster } from '../cluster.schema.ts'
 import { type Member, memberStore } from '../membership/member.store.ts'
 import type { BmcDriver } from './bmc/bmc.driver.ts'
 import { createPowerFencing } from './bmc/power-fencing.ts'
 import { createDistribution } from './distribution.ts'
-import { failedHosts, type Times, type Watch, watchLeases } from './failover.rules.ts'
+import { failedHosts, type Times, type Watch, watchLeases, wouldPause } from './failover.rules.ts'
 import { failoverStore, type StoredLease } from './failover.store.ts'
 import type { GuardDriver } from './guard/guard.driver.ts'
 import type { LostStorageParts } from './lost-storage/lost-storage.context.ts'
 import { createLostStorage } from './lost-storage/lost-storage.ts'
 import { createOutlook } from './outlook.ts'
-import { createPlannedDowntime, type DowntimePorts } from './planned-downtime.ts'
+import { createPlannedDowntime } from './planned-downtime.ts'
 import type { ProtectionPort, ProtectionStatusPort, Stranded, SuspensionPort } from './protection.port.ts'
 import { createProtections } from './protection.ts'
 import { hostReports } from './report.rules.ts'
@@ -63,7 +64,8 @@ export interface FailoverService
 /** High availability: VMs of failed hosts start on others. */
 export function createFailoverService(
   parent: Core,
-  options: DowntimePorts & {
+  options: {
+    cluster(): Promise<Cluster>
     guard: GuardDriver
     bmc: BmcDriver
     storage: FencedStorage & PoolAccessPort
@@ -94,7 +96,11 @@ export function createFailoverService(
     members = await records.list()
     return members
   }
-  const downtime = createPlannedDowntime({ ...options, core, store })
+  const downtime = createPlannedDowntime({
+    core,
+    store,
+    wouldPause: lease => wouldPause(lease, watch, guard.now(), times),
+  })
   let isShuttingDown = false
   /** Why this host has asked not to be fenced. */
   let suspension: string | undefined

@@ -4,7 +4,6 @@ import { pollUntil } from '../../core/lib/retry.ts'
 import type { Lease } from '../../model/members/failover.schema.ts'
 import { planRecord } from '../../updates/rolling/rolling.kind.ts'
 import { hostGoingDown } from '../../updates/rolling/rolling.rules.ts'
-import type { Cluster } from '../cluster.schema.ts'
 import { memberStore } from '../membership/member.store.ts'
 import { losesQuorum } from './failover.rules.ts'
 import type { FailoverStore } from './failover.store.ts'
@@ -29,16 +28,11 @@ export interface PlannedDowntime {
   untilOthersSuspend(signal: AbortSignal): Promise<void>
 }
 
-export interface DowntimePorts {
-  cluster(): Promise<Cluster>
-}
-
-export function createPlannedDowntime(
-  options: DowntimePorts & {
-    core: Pick<Core, 'hostId' | 'log' | 'store'>
-    store: FailoverStore
-  },
-): PlannedDowntime {
+export function createPlannedDowntime(options: {
+  core: Pick<Core, 'hostId' | 'log' | 'store'>
+  store: FailoverStore
+  wouldPause(lease: Lease): boolean
+}): PlannedDowntime {
   const { core, store } = options
   const members = memberStore(core.store)
   const plans = openSingleton(core.store, planRecord)
@@ -78,11 +72,10 @@ export function createPlannedDowntime(
       const all = await members.list()
       const down = [core.hostId, ...(await plannedIds())]
       if (!losesQuorum(all, down)) return
-      const cluster = await options.cluster()
-      const others = cluster.members.filter(({ id, status }) => !down.includes(id) && status !== 'unreachable')
-      const fencing = async () =>
-        (await store.leases()).filter(({ lease }) => lease.yields && others.some(({ id }) => id === lease.hostId))
-      await pollUntil(async () => (await fencing()).length === 0, { everyMs: POLL_MS, signal })
+      // The leases decide, not the status of members: a host that has just returned still counts as unreachable.
+      const haveSuspended = async () =>
+        (await store.leases()).every(({ lease }) => down.includes(lease.hostId) || !options.wouldPause(lease))
+      await pollUntil(haveSuspended, { everyMs: POLL_MS, signal })
     },
   }
 }
