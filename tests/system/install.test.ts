@@ -266,7 +266,7 @@ describe.runIf(FULL)('an installation for a tagged network', () => {
     expect(shown).toContain(`VLAN ${VLAN}`)
     expect(shown).not.toContain(PASSWORD)
 
-    const heard = join(dir, 'uplink.pcap')
+    const taps = ['uplink', 'second'].map(netdev => ({ netdev, file: join(dir, `${netdev}.pcap`) }))
     const [httpsPort] = await freePorts()
     await using host = await Appliance.start({
       dir,
@@ -276,7 +276,13 @@ describe.runIf(FULL)('an installation for a tagged network', () => {
       memoryMiB: 2048,
       cpus: CPUS,
       debugShell: true,
-      extraArgs: [...second, '-object', `filter-dump,id=heard,netdev=uplink,file=${heard}`],
+      extraArgs: [
+        ...second,
+        ...taps.flatMap(({ netdev, file }) => [
+          '-object',
+          `filter-dump,id=tap-${netdev},netdev=${netdev},file=${file}`,
+        ]),
+      ],
     })
     await host.waitForSerial(/log in as admin/, INSTALL_MS)
     // No machine responds on that VLAN: the requests of the host count.
@@ -288,11 +294,13 @@ describe.runIf(FULL)('an installation for a tagged network', () => {
     // DHCP on the untagged network would assign the same address.
     expect(stdout).not.toContain('dynamic')
     const { stdout: bond } = await host.shell.run('ovs-appctl bond/show bond-uplink', 60_000)
-    expect(bond.match(/^member .*: enabled/gm)).toHaveLength(2)
+    // Both have a link. The one that got it later is only enabled after the bond's delay of three minutes.
+    expect(bond.match(/may_enable: true/g), bond).toHaveLength(2)
     const [, mac, uptime] = /^(\S+)\n(\d+\.\d+) \S+$/m.exec(stdout.replaceAll('\r', '')) ?? []
     // Earlier requests of the firmware do not matter.
     const started = Date.now() / 1000 - Number(uptime)
-    const frames = (await readFrames(heard)).filter(({ at, from }) => at > started && from === mac)
+    const heard = await Promise.all(taps.map(({ file }) => readFrames(file)))
+    const frames = heard.flat().filter(({ at, from }) => at > started && from === mac)
     expect(frames.length).toBeGreaterThan(0)
     expect(frames.filter(({ vlan }) => vlan !== VLAN)).toEqual([])
   }, 1_800_000)
